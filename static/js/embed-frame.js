@@ -146,6 +146,11 @@ if (document.documentElement.dataset.embed !== undefined) {
   addEventListener('message', ({ source, data }) => {
     if (source !== parent || parent === window) return;
     if (data?.faultscope === 'visible') setVisible(data.isVisible);
+    // The host passes on a key of the presenter's remote, which comes back below if the player has no use for it.
+    if (data?.faultscope === 'key')
+      document.body.dispatchEvent(
+        new KeyboardEvent('keydown', { key: String(data.key), bubbles: true, cancelable: true }),
+      );
     if (data?.faultscope === 'preference')
       dispatchEvent(new CustomEvent('faultscope-preference', { detail: String(data.value) }));
     if (data?.faultscope === 'command' && isReady) {

@@ -117,7 +117,8 @@ import { hideFromReact } from './fault-scope/hydration.js';
     ...DISPLAY_ATTRIBUTES,
   ];
   // A line that sets up the run, which only the frame can read.
-  const SETUP_LINE = /^(variant|set|names|look|leader|show|do|until|control|setup|experiment)(\s|$)/m;
+  const SETUP_LINE =
+    /^(variant|set|names|look|leader|show|view|seen-by|do|until|first|second|control|setup|experiment)(\s|$)/m;
   // The values that the element understands. The frame explains any other; see `block/attributes.rs`.
   /** @type {Record<string, RegExp>} */
   const CHOICES = {
@@ -1285,10 +1286,11 @@ import { hideFromReact } from './fault-scope/hydration.js';
     // Moves the focus out of the frame and repeats a paging key, which slide shows listen for on the document.
     /** @param {string} key */
     #releaseFocus(key) {
-      if (this.shadowRoot.activeElement !== this.#player.frame) return;
-      this.#viewport.focus({ preventScroll: true });
+      const isFocused = this.shadowRoot.activeElement === this.#player.frame;
+      if (isFocused) this.#viewport.focus({ preventScroll: true });
       const keyCode = { PageUp: 33, PageDown: 34 }[key];
-      if (!keyCode) return;
+      if (!keyCode || !(isFocused || this.#takesRemote())) return;
+      if (this.#passRemoteKey(key, this)) return;
       const event = new KeyboardEvent('keydown', {
         key,
         code: key,
@@ -1298,6 +1300,23 @@ import { hideFromReact } from './fault-scope/hydration.js';
         cancelable: true,
       });
       if (this.dispatchEvent(event)) scrollBy(0, (key === 'PageUp' ? -0.9 : 0.9) * innerHeight);
+    }
+
+    // Returns whether the embed is on the current slide, and can answer a key.
+    #takesRemote() {
+      return this.hasAttribute('data-on-slide') && Boolean(this.#player?.isReady && this.#player.isVisible);
+    }
+
+    // Gives a paging key to the first embed on this slide, or to the one after `previous`. Returns whether there is one.
+    /** @param {string} key @param {FaultScope} [previous] */
+    #passRemoteKey(key, previous) {
+      const embeds = [...(this.closest(SLIDE)?.querySelectorAll('fault-scope') ?? [])].filter(
+        (embed) => #viewport in embed && (embed === previous || embed.#takesRemote()),
+      );
+      if (key === 'PageUp') embeds.reverse();
+      const next = embeds[embeds.indexOf(previous) + 1];
+      if (next) next.#post('key', { key });
+      return Boolean(next);
     }
 
     static #syncAll() {
@@ -1354,6 +1373,18 @@ import { hideFromReact } from './fault-scope/hydration.js';
     #watchSlide(signal) {
       const slide = this.closest(SLIDE);
       if (!this.toggleAttribute('data-on-slide', Boolean(slide))) return;
+      // The deck gets a paging key only once the embeds on its slide have no use for it. It is then repeated, and so not trusted.
+      addEventListener(
+        'keydown',
+        (event) => {
+          const isModified = event.ctrlKey || event.altKey || event.metaKey || event.shiftKey;
+          if (!event.isTrusted || isModified || !['PageUp', 'PageDown'].includes(event.key)) return;
+          if (!this.#takesRemote() || !this.#passRemoteKey(event.key)) return;
+          event.preventDefault();
+          event.stopImmediatePropagation();
+        },
+        { capture: true, signal },
+      );
       /** @type {number | undefined} */
       let height;
       const fit = () => {

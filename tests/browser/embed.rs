@@ -16,6 +16,7 @@ checks![
     Once(host_keeps_shortcuts_until_embed_is_focused),
     Once(escape_and_paging_keys_return_to_the_host),
     Once(lesson_block_fits_a_scaled_slide),
+    Once(remote_drives_the_lesson_on_a_slide_without_a_click),
     Once(late_loading_does_not_steal_focus),
     Once(theme_and_language_follow_host_page),
     Once(sandboxed_iframe_plays),
@@ -345,6 +346,24 @@ fn escape_and_paging_keys_return_to_the_host() {
     page.wait_for("!inside('fault-scope').hasFocus()");
     page.key("ArrowLeft");
     page.wait_for("location.hash === '#elections'");
+    page.finish();
+}
+
+fn remote_drives_the_lesson_on_a_slide_without_a_click() {
+    let deck = "<div class=reveal><div class=slides style='height: 500px'><section>
+        <pre class=faultscope>lab raft\nview logs\nstep\n  text: A\nstep\n  text: B</pre></section></div></div>
+        <script>var turned = []; document.addEventListener('keydown', ({ key }) => turned.push(key))</script>";
+    let fixture = EmbedFixture::new();
+    let mut page = fixture.open_with_script_attributes("", deck, View::DESKTOP);
+    page.wait_for("(window.player = document.querySelector('fault-scope'))?.lessonStep === 1");
+    for reached in ["player.lessonStep === 2", "player.ended"] {
+        page.wait_for("player.paused");
+        page.key("PageDown");
+        page.wait_for(reached);
+    }
+    assert_eq!(page.eval("[turned, inside('fault-scope').hasFocus()]"), json!([[], false]));
+    page.key("PageDown");
+    page.wait_for("turned.includes('PageDown')");
     page.finish();
 }
 

@@ -15,6 +15,7 @@ use crate::activity::{Activity, Constructor};
 use crate::handlers::intents;
 use crate::input::Input;
 use crate::intent::Intent;
+use crate::narrator::{NARRATOR_CODE, NarratorCode};
 use crate::puzzle::STEPS_PARAM;
 use crate::state::SharedState;
 
@@ -72,30 +73,39 @@ impl Registration {
 
 /// The constructors of the activities whose code is downloaded on demand, with their ids. Each chunk adds its own.
 #[derive(Clone, Debug, Default)]
-pub struct LoadedActivities(Vec<(&'static str, Constructor)>);
+pub struct LoadedActivities {
+    constructors: Vec<(&'static str, Constructor)>,
+    pub(crate) narrator_code: Option<&'static NarratorCode>,
+}
 
 impl LoadedActivities {
     /// Returns all of them, for a program that loads nothing on demand.
     pub fn all() -> Self {
         let mut all = Self::default();
         all.add_exercises();
+        all.add_narrator();
         all.add_puzzles();
         all
     }
 
+    /// Adds the sentences of *Play*.
+    pub fn add_narrator(&mut self) {
+        self.narrator_code = Some(&NARRATOR_CODE);
+    }
+
     /// Adds lessons with their exercises.
     pub fn add_exercises(&mut self) {
-        self.0.push((LESSONS, || Box::<exercises::Exercises>::default()));
+        self.constructors.push((LESSONS, || Box::<exercises::Exercises>::default()));
     }
 
     /// Adds puzzles and *Step by step*, which are the same type.
     pub fn add_puzzles(&mut self) {
         let create: Constructor = || Box::<puzzle::Game>::default();
-        self.0.extend([(PUZZLE, create), (STEP_BY_STEP, create)]);
+        self.constructors.extend([(PUZZLE, create), (STEP_BY_STEP, create)]);
     }
 
     pub(crate) fn get(&self, id: &str) -> Option<Constructor> {
-        self.0.iter().find(|(loaded, _)| *loaded == id).map(|(_, create)| *create)
+        self.constructors.iter().find(|(loaded, _)| *loaded == id).map(|(_, create)| *create)
     }
 }
 

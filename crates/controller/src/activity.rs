@@ -99,7 +99,9 @@ pub trait Activity {
 
     /// Continues a forecast for a bounded number of steps.
     fn work(&mut self, state: &mut SharedState) {
-        state.moves.narrated.forecast_slice();
+        if let Some(code) = state.narrator_code {
+            (code.forecast_slice)(&mut state.moves.narrated);
+        }
     }
 
     /// Brings the activity up to date at the end of an input, which may be a frame.

@@ -10,7 +10,7 @@
 
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::session::Session;
-use faultscope_lab::i18n::{Lang, LocalizedText};
+use faultscope_lab::i18n::{Lang, LocalizedText, fill};
 use faultscope_lab::open_error::OpenError;
 use faultscope_lesson::narrator::Script;
 use faultscope_lesson::narrator::reopen::{self, ReopenedRun};
@@ -145,7 +145,10 @@ impl ComparisonRun {
         self.actions = main.run().actions().to_vec();
         // Reopening should succeed as before: actions that do not apply are omitted and reported.
         if let Ok(ReopenedRun { session, omitted }) = open_counterpart(main, &self.versus, None) {
-            self.handle.write(|comparison| *comparison = session);
+            self.handle.write(|comparison| {
+                *comparison = session;
+                comparison.set_perspective(main.perspective());
+            });
             self.omitted = omitted;
             self.clear_divergence();
         }
@@ -198,6 +201,10 @@ impl ComparisonRun {
             && let Some(key) = first_differing_setting(main, comparison)
         {
             return runs.map(|run| setting_label(run, key, lang));
+        }
+        // A branch's title would name its fault.
+        if self.follows_time {
+            return [1, 2].map(|number| fill!(strings::NUMBERED_RUN, lang, number));
         }
         runs.map(|run| branch_label(main, run, lang))
     }

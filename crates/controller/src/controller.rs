@@ -242,6 +242,7 @@ impl Controller {
 
     /// Opens the activity that suits the state, unless it is open. Returns whether that is another.
     fn select_activity(&mut self) -> bool {
+        self.state.narrator_code = self.state.narrator_code.or(self.loaded.narrator_code);
         let Some(entry) = self.registrations.iter().find(|entry| entry.applies(&self.state)) else {
             return false;
         };

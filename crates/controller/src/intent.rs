@@ -5,6 +5,7 @@ use std::rc::Rc;
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::perspective::Perspective;
 use faultscope_framework::run::session::{BranchId, Breakpoint, NodeName};
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::interaction::Interaction;
@@ -172,6 +173,8 @@ pub enum Intent {
     PanelLoaded,
     /// Shows a notice, such as the reason why a button cannot be used.
     Notify(String),
+    /// Changes how the run is looked at, and likewise any run beside it.
+    Perspective(Perspective),
     /// Starts or ends a side-by-side comparison.
     Compare(Option<ComparisonSpec>),
 }

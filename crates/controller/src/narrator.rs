@@ -7,6 +7,7 @@
 use std::rc::Rc;
 use std::sync::Arc;
 
+use faultscope_core::NodeId;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::{Variant, VariantInfo};
@@ -86,6 +87,17 @@ pub enum Advice {
     Refusal(String),
 }
 
+/// The functions that tell a story. They are pointers, so that their code loads with the panel that shows the sentence.
+#[derive(Debug)]
+pub(crate) struct NarratorCode {
+    pub(crate) update: fn(&mut Narrator, &mut NarratedRun, &Session, bool, Lang) -> bool,
+    pub(crate) forecast_slice: fn(&mut NarratedRun),
+}
+
+/// On the web, whatever refers to this must download it.
+pub(crate) static NARRATOR_CODE: NarratorCode =
+    NarratorCode { update: Narrator::update, forecast_slice: NarratedRun::forecast_slice };
+
 /// The narrator of one lab.
 pub(crate) struct Narrator {
     pub(crate) script: Arc<Script>,
@@ -137,7 +149,7 @@ impl Narrator {
 
     /// Brings the narration and the view to the session's cursor, and notes the challenges that have been met by then. Returns
     /// whether the view has changed.
-    pub(crate) fn update(
+    fn update(
         &mut self,
         narrated: &mut NarratedRun,
         session: &Session,
@@ -164,6 +176,10 @@ impl Narrator {
             if view.advice.is_none() {
                 self.add_suggestion(&mut view, story, session, is_playing, lang);
             }
+        }
+
+        if let Some(observer) = session.perspective().seen_by {
+            view = covered_view(view, observer, session, lang);
         }
 
         let has_changed = *self.view != view;
@@ -226,6 +242,15 @@ impl Narrator {
             view.suggested_control = control;
         }
     }
+}
+
+/// Leaves out of a view all that tells of the run, which `observer` may not know.
+fn covered_view(view: NarratorView, observer: NodeId, session: &Session, lang: Lang) -> NarratorView {
+    let NarratorView { is_finished, advice, traffic, error, .. } = view;
+    let text = fill!(strings::SEEN_BY_SENTENCE, session.wording(lang), node = observer);
+    let advice = advice.filter(|advice| matches!(advice, Advice::Refusal(_)));
+    let sentence = Some(Remark::of_situation(&text));
+    NarratorView { sentence, is_finished, advice, traffic, error, ..NarratorView::default() }
 }
 
 /// Returns the variant that the lab lists after the session's, if any.

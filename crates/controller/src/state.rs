@@ -41,6 +41,7 @@ use crate::intent::{Overlay, Selection, Tool};
 use crate::layout::Layout;
 use crate::lesson::{LessonOrigin, LessonState};
 use crate::live_region::LiveRegion;
+use crate::narrator::NarratorCode;
 use crate::notice::Notice;
 use crate::panel_facts::PanelFacts;
 use crate::session_handle::SessionHandle;
@@ -57,6 +58,8 @@ pub struct SharedState {
     pub(crate) lesson: CurrentLesson,
     pub(crate) moves: UserMoves,
     pub(crate) narrator: LabNarrator,
+    /// What makes its sentences, once that has loaded.
+    pub(crate) narrator_code: Option<&'static NarratorCode>,
     pub(crate) selection: SelectionState,
     pub(crate) layout: Layout,
     /// The part of the run that an embed plays, or `None` on the full page.
@@ -153,6 +156,7 @@ impl SharedState {
             lesson: CurrentLesson::default(),
             moves: UserMoves::default(),
             narrator: LabNarrator::default(),
+            narrator_code: None,
             selection: SelectionState::default(),
             layout: Layout::new(view_mode),
             clip,

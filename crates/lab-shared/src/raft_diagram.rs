@@ -18,6 +18,7 @@ pub mod strings {
 use faultscope_lab::prelude::*;
 use faultscope_sim::World;
 
+pub use self::log::describe_entry;
 pub use self::picture::draw;
 pub use self::values::{Cluster, Electorate, Log, Probes, Remark, Role, Server, Table, Tally, Timer};
 

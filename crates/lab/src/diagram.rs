@@ -197,6 +197,8 @@ pub struct DiagramInputs<'a> {
     pub hidden_parts: &'a [String],
     /// The nodes that a lesson or puzzle hides.
     pub hidden_nodes: &'a [NodeId],
+    /// See [`Diagram::view`].
+    pub view: Option<&'static str>,
 }
 
 /// A diagram being drawn.
@@ -215,6 +217,10 @@ pub struct Diagram<'a> {
     pub routes: Vec<((NodeId, NodeId), [Point; 4])>,
     /// The straight paths that the lab has chosen for single messages, by message id.
     pub message_paths: Vec<(u64, [Point; 2])>,
+    /// The ids of the messages in flight that the lab has [drawn itself](Self::message_widgets).
+    pub drawn_messages: Vec<u64>,
+    /// The ids of the messages that are drawn as routine traffic in this frame, whatever their style.
+    pub quiet_messages: Vec<u64>,
     /// The areas that the user can tap or drag.
     pub hotspots: Vec<PlacedHotspot>,
     /// Whether tapping a message holds or releases it.
@@ -242,6 +248,8 @@ impl<'a> Diagram<'a> {
             links: Vec::new(),
             routes: Vec::new(),
             message_paths: Vec::new(),
+            drawn_messages: Vec::new(),
+            quiet_messages: Vec::new(),
             hotspots: Vec::new(),
             holds_messages_on_tap: false,
             encloses_partitions: false,
@@ -270,6 +278,11 @@ impl<'a> Diagram<'a> {
     /// Returns whether the user chooses each step. Waiting messages then need room between the nodes, and deadlines mean nothing.
     pub fn is_step_by_step(&self) -> bool {
         self.options.is_step_by_step
+    }
+
+    /// Returns the id of the [view](crate::view::LabView::VIEWS) to draw, or `None` for the usual one.
+    pub const fn view(&self) -> Option<&'static str> {
+        self.source.view
     }
 
     /// Takes a row from the top of `area` for a headline, unless the diagram is less than 400 px high. The row stays
@@ -416,6 +429,13 @@ impl<'a> Diagram<'a> {
         self.painter(owner.into())
     }
 
+    /// Returns the widgets with which the lab draws the message in flight that has this id. The renderer then adds no token.
+    pub fn message_widgets(&mut self, message: u64) -> WidgetPainter<'_> {
+        self.drawn_messages.push(message);
+        let target = HitTarget::Message(message);
+        WidgetPainter { layer: Layer::Labels, target, ..self.painter(None).exact() }
+    }
+
     fn painter(&mut self, owner: Option<NodeId>) -> WidgetPainter<'_> {
         WidgetPainter {
             fit_names: self.source.fit_names,
@@ -430,6 +450,8 @@ pub struct WidgetPainter<'a> {
     scene: &'a mut Scene,
     occupied: &'a mut Vec<(Rect, Option<NodeId>)>,
     owner: Option<NodeId>,
+    /// What a tap on the marks selects.
+    target: HitTarget,
     layer: Layer,
     identity: Identity,
     fit_names: Option<NameFitter<'a>>,
@@ -448,6 +470,7 @@ impl<'a> WidgetPainter<'a> {
             scene,
             occupied,
             owner,
+            target: owner.map_or(HitTarget::None, |id| HitTarget::Node(id.code())),
             layer: Layer::Strips,
             identity: Identity::default(),
             fit_names: None,
@@ -503,8 +526,7 @@ impl<'a> WidgetPainter<'a> {
 
     /// Returns a pen for shapes that no widget provides. Use [`WidgetPainter::text`] for text.
     pub fn pen(&mut self) -> Pen<'_> {
-        let target = self.owner.map_or(HitTarget::None, |id| HitTarget::Node(id.code()));
-        let mut pen = self.scene.pen(self.layer, target);
+        let mut pen = self.scene.pen(self.layer, self.target);
         pen.identify(self.identity);
         pen
     }

@@ -792,6 +792,9 @@ pub trait Variant: Sync {
     /// See [`LabView::EXTRAS`].
     fn extras(&self) -> &'static [diagram::parts::Extra];
 
+    /// See [`LabView::VIEWS`].
+    fn views(&self) -> &'static [view::AlternativeView];
+
     /// See [`LabView::draw`].
     fn draw(&self, state: &SimState, diagram: &mut Diagram<'_>);
 

@@ -189,6 +189,10 @@ impl<M: LabAssumptions + LabView> Variant for VariantRow<M> {
         M::EXTRAS
     }
 
+    fn views(&self) -> &'static [crate::view::AlternativeView] {
+        M::VIEWS
+    }
+
     fn answer_parts(&self) -> Vec<String> {
         parts::answers(M::ANSWER_PARTS)
     }

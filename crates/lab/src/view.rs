@@ -16,6 +16,15 @@ use crate::schema::Settings;
 /// A function that returns a node's state as JSON fields. See [`LabView::STATE`].
 pub type StateFn<P> = fn(TypedNode<'_, P>) -> Map<String, Value>;
 
+/// A drawing that a lab offers in place of its usual one, such as Raft's logs.
+#[derive(Debug)]
+pub struct AlternativeView {
+    /// Its name in a `view` line and in links, in lowercase letters.
+    pub id: &'static str,
+    /// The label of its switch.
+    pub title: LocalizedText,
+}
+
 /// The functions that describe a protocol's values, usually generated from the lab's `.i18n` file. They take names and
 /// settings from the [`Wording`], because their results are shown unchanged.
 pub struct Formatters<P: Protocol> {
@@ -74,6 +83,8 @@ pub trait LabView: LabModel {
     const ANSWER_PARTS: &'static [&'static str] = &[];
     /// What a figure omits unless its block asks for it: idle clients, side tables and comparisons.
     const EXTRAS: &'static [crate::diagram::parts::Extra] = &[];
+    /// The other drawings that [`LabView::draw`] can make. [`Diagram::view`] says which is wanted.
+    const VIEWS: &'static [AlternativeView] = &[];
 
     /// Returns a part of [`LabView::STATE`] that includes the field `key`, if the node has it.
     ///

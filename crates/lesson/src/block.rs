@@ -30,14 +30,17 @@ mod writer;
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::move_log::MoveLog;
+use faultscope_framework::run::perspective::Perspective;
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
+use faultscope_framework::run::view::View;
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::LocalizedString;
 use faultscope_sim::Action;
 
 pub use self::attributes::{check_attributes, parse_time_us};
 pub use self::error::BlockError;
+use self::error::Line;
 pub use self::exercise::exercise_step;
 pub use self::experiment::{ExperimentPlan, TRIALS_KEY};
 pub use self::figure::{Figure, ShownControl};
@@ -46,8 +49,9 @@ pub use self::lines::{Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, RUN_ATTRIBUTES};
 pub use self::run::{SEED_KEY, listed_servers, role_name};
 pub use self::writer::write_figure;
 use crate::language::moves::{Actor, Instruction, InstructionContext, Scope, has_effect};
+use crate::language::perspective::{self, PerspectiveLine};
 use crate::narrator::{Script, Story, plan};
-use crate::{LessonErrorKind, strings};
+use crate::{LessonErrorKind, MAX_UNTIL_STEPS, strings};
 
 /// What a block shows.
 pub enum Embed {
@@ -65,34 +69,59 @@ impl Block<'_> {
     pub fn open(&self, lab: &'static Lab, script: Script) -> Result<Embed, BlockError> {
         let script = script.for_figures();
         let mut session = leader::open(self, lab, &script)?;
-        self.play_scene(&mut session)?;
+        self.choose_perspective(&mut session)?;
+        let second_run = self.one_sided_line().map(|line| (line, session.fork()));
+        self.play_scene(&mut session, "first")?;
         self.check_names_stay(lab, session.variant())?;
         if let [_, second] = self.variants(lab)?[..] {
-            if session.comparison().is_some() {
-                let line = self.line("variant").unwrap_or(self.source);
-                return Err(line.refusal(strings::BLOCK_COMPARED_TWICE, ""));
-            }
-            session.set_comparison(Some(ComparisonSpec::Variant(second.id.to_owned())));
+            let line = self.line("variant").unwrap_or(self.source);
+            compare(&mut session, ComparisonSpec::Variant(second.id.to_owned()), line)?;
         }
         if !self.is_figure() {
             session.set_user_lesson(self.lesson_text(&session.spec_without_cursor()).map(Into::into));
             return Ok(Embed::Run(Box::new(session)));
         }
-        // The author's actions set the scene, so the reader starts where their effects end.
-        if self.scene_lines().last().is_some_and(|line| line.keyword == "do") {
-            let story = Story::new(&script, &MoveLog::default(), &session, &|_| true);
-            while let Some(stop) = story.next_stop(&session) {
-                session.go_to(stop, u64::MAX);
-            }
+        self.play_effects(&mut session, "first", &script);
+        if let Some((line, mut second)) = second_run {
+            self.play_scene(&mut second, "second")?;
+            self.play_effects(&mut second, "second", &script);
+            // Both runs follow one clock.
+            session.advance(session.now_us().max(second.now_us()), MAX_UNTIL_STEPS);
+            compare(&mut session, ComparisonSpec::Run(Box::new(second.spec_without_cursor())), line)?;
         }
         Ok(Embed::Figure(Box::new(Figure::new(self, session, script)?)))
     }
 
-    /// Follows the `do` and `until` lines, which bring the run to its first frame.
-    fn play_scene(&self, session: &mut Session) -> Result<(), BlockError> {
+    /// Applies the perspective of the block's link, and then its `view` and `seen-by` lines.
+    fn choose_perspective(&self, session: &mut Session) -> Result<(), BlockError> {
+        if let Some((spec, _)) = &self.link {
+            let (_, mut facts) = View::split(&spec.panels);
+            let nodes = session.world().nodes().map(|node| node.id);
+            let linked = Perspective::take_from(&mut facts, session.variant(), nodes);
+            session.set_perspective(linked);
+        }
+        for line in perspective::KEYWORDS.into_iter().filter_map(|keyword| self.line(keyword)) {
+            let (keyword, value) = (line.keyword.to_owned(), line.value.to_owned());
+            PerspectiveLine { number: line.number, keyword, value }.apply(session)?;
+        }
+        Ok(())
+    }
+
+    /// If the scene of a figure's run ends with an action, plays on until its effects end. The reader starts there.
+    fn play_effects(&self, session: &mut Session, side: &'static str, script: &Script) {
+        if self.scene_lines(side).last().is_some_and(|line| line.keyword == "do") {
+            let story = Story::new(script, &MoveLog::default(), session, &|_| true);
+            while let Some(stop) = story.next_stop(session) {
+                session.go_to(stop, u64::MAX);
+            }
+        }
+    }
+
+    /// Follows the `do` and `until` lines, which bring the `first` or `second` run to its first frame.
+    fn play_scene(&self, session: &mut Session, side: &'static str) -> Result<(), BlockError> {
         let mut scope = Scope::default();
         let mut bindings = Vec::new();
-        for line in self.scene_lines() {
+        for line in self.scene_lines(side) {
             let text = format!("{} {}", line.keyword, line.value);
             scope.update_names(session);
             let instruction = Instruction::parse(&text, line.number, InstructionContext::Lesson, &mut scope)?;
@@ -101,6 +130,15 @@ impl Block<'_> {
         }
         Ok(())
     }
+}
+
+/// Puts a second run beside that of `session`, as `line` asks.
+fn compare(session: &mut Session, second: ComparisonSpec, line: Line<'_>) -> Result<(), BlockError> {
+    if session.comparison().is_some() {
+        return Err(line.refusal(strings::BLOCK_COMPARED_TWICE, ""));
+    }
+    session.set_comparison(Some(second));
+    Ok(())
 }
 
 /// A run that a block's `do` and `until` lines bring to its first frame.

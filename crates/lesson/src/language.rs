@@ -8,6 +8,7 @@ pub mod ignored_actions;
 pub(crate) mod linked_actions;
 pub mod moves;
 pub(crate) mod name_colors;
+pub(crate) mod perspective;
 pub(crate) mod placeholders;
 pub(crate) mod scope;
 pub mod sentence;

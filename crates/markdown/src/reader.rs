@@ -99,7 +99,7 @@ fn follow(
         let (verb, argument) = split_attribute(rest);
         let explain = |failure: Failure| failure.at(instruction);
         let kind = match verb {
-            "says" | "ends" | "shows" | "draws" | "assert" => Assertion,
+            "says" | "ends" | "shows" | "draws" | "assert" | "indistinguishable" => Assertion,
             "watch" | "until" => Watch,
             _ => Move,
         };
@@ -128,6 +128,10 @@ fn follow(
                     .map_err(Failure::Invalid)
             }
             "assert" => subject.holds(side, argument),
+            "indistinguishable" => match subject.act(verb, argument) {
+                Err(Failure::Unmet(_)) if claims == Claims::Ignored => Ok(false),
+                result => result.map(|()| true),
+            },
             "watch" => match subject.watch(side, argument) {
                 Err(Failure::Unmet(_)) if claims == Claims::Ignored => Ok(false),
                 result => result.map(|()| true),

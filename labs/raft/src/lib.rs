@@ -2,6 +2,7 @@
 
 mod assumptions;
 mod experiments;
+mod log_entry;
 mod model;
 mod properties;
 pub mod query;

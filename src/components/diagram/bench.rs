@@ -136,6 +136,8 @@ impl Bench {
                 custom_names: &[],
                 focus: Focus::NONE,
                 board: None,
+                view: None,
+                seen_by: None,
             },
             frame,
         );

@@ -123,6 +123,9 @@ fn node_items(view: &TextView, selection: Selection) -> (Vec<ListEntry>, usize) 
 }
 
 fn message_items(session: &Session, lang: Lang) -> (Vec<ListEntry>, usize) {
+    if session.perspective().seen_by.is_some() {
+        return (Vec::new(), 0);
+    }
     let world = session.world();
     let items: Vec<ListEntry> = world
         .messages_in_flight()

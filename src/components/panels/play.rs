@@ -6,6 +6,8 @@ use faultscope_controller::url;
 use faultscope_controller::view::panels::action_row;
 use faultscope_controller::view::panels::share::{ShownProgress, omission_note};
 use faultscope_controller::view_mode::ViewMode;
+use faultscope_framework::run::perspective::Perspective;
+use faultscope_lab::view::AlternativeView;
 use faultscope_lesson::narrator::{Remark, Traffic};
 
 use super::PanelProps;
@@ -152,6 +154,7 @@ fn options(view: &NarratorView, switches: &[ActivitySwitch], panel: &PanelProps)
         <>
             { failure }
             { for switches.iter().map(|switch| activity_switch(*switch, panel)) }
+            { view_switches(panel) }
             { view.traffic.as_ref().map(|traffic| traffic_switch(traffic, panel)) }
             <CopyLink panel={panel.clone()} has_met_challenges={view.has_met_challenges()} />
         </>
@@ -163,6 +166,22 @@ fn activity_switch(switch: ActivitySwitch, panel: &PanelProps) -> Html {
     html! {
         <button type="button" class="activity-switch" {onclick}>{ icon(switch.icon) }{ switch.label.get(panel.lang) }</button>
     }
+}
+
+/// Renders a switch for each drawing that the lab offers besides its usual one.
+fn view_switches(panel: &PanelProps) -> Html {
+    let session = panel.handle.read();
+    let switch = |view: &AlternativeView| {
+        let is_shown = session.perspective() == Perspective { view: Some(view.id), seen_by: None };
+        let chosen = Perspective { view: (!is_shown).then_some(view.id), seen_by: None };
+        let onchange = panel.on_intent.reform(move |_: Event| Intent::Perspective(chosen));
+        html! {
+            <label class="other-view">
+                <input type="checkbox" checked={is_shown} {onchange} />{ view.title.get(panel.lang) }
+            </label>
+        }
+    };
+    session.variant().views().iter().map(switch).collect()
 }
 
 fn traffic_switch(traffic: &Traffic, panel: &PanelProps) -> Html {

@@ -99,7 +99,7 @@ fn node_content(
 ) -> Option<(String, Html)> {
     let node = session.world().node(id)?;
     let name = session.node_name(id, props.lang);
-    let NodeMenu { lab_actions, actions } = menus.node(session, id, props);
+    let NodeMenu { lab_actions, actions, perspectives } = menus.node(session, id, props);
     let inspect = callback!([on_intent = props.on_intent.clone()], move |_: MouseEvent| {
         on_intent.emit(Intent::Tab(Tab::Node));
         on_intent.emit(Intent::SelectWithoutPopover(Selection::Node(id)));
@@ -115,13 +115,21 @@ fn node_content(
             <li><button type="button" class="context-action lab-action" {onclick}>{ icon(Icon::Play) }<span>{ label }</span></button></li>
         }
     };
+    let perspective_button = |(label, intent): (String, Intent)| {
+        let onclick = props.on_intent.reform(move |_: MouseEvent| intent.clone());
+        html! {
+            <li><button type="button" class="context-action" {onclick}>{ icon(Icon::Select) }<span>{ label }</span></button></li>
+        }
+    };
     let content = html! {
         <>
-            { inspector::node_header(session, node, &name, props.lang) }
+            // The header sums up what all nodes know.
+            if session.perspective().seen_by.is_none() { { inspector::node_header(session, node, &name, props.lang) } }
             if actions.is_empty() && props.rules.is_some() { { no_move_note(props) } }
             <ul class="context-actions">
                 { for lab_actions.into_iter().map(lab_button) }
                 { for usual.into_iter().map(button) }
+                { for perspectives.into_iter().map(perspective_button) }
                 if !advanced.is_empty() {
                     // The style sheet shows the advanced actions while this is open, wherever they are folded away.
                     <li class="more-actions">

@@ -88,7 +88,8 @@ impl LabPage {
         let is_narrated =
             state.shows_play_panel() && !state.has_puzzle() && state.switched_activity().is_none();
         // The simulator's steps would talk over the narrator.
-        let announces_steps = !is_on_call && (!is_narrated || state.shows_timeline());
+        let is_covered = is_on_call || session.perspective().seen_by.is_some();
+        let announces_steps = !is_covered && (!is_narrated || state.shows_timeline());
         html! {
             <ContextProvider<ResolvedHighlight> context={highlight}>
             <div class="app" data-lab={session.lab().id} data-variant={session.variant().info().id}

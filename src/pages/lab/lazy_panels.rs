@@ -74,6 +74,7 @@ thread_local! {
 fn load_panels_chunk() -> Result<&'static dyn Views, ChunkLoadError> {
     styles::adopt("projector", include_str!("../../../static/css/projector.css"));
     ACTIVITIES.with_borrow_mut(LoadedActivities::add_exercises);
+    ACTIVITIES.with_borrow_mut(LoadedActivities::add_narrator);
     SVG_WRITER.set(Some(faultscope_scene::svg));
     Ok(&Panels)
 }

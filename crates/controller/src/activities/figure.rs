@@ -16,6 +16,7 @@ use std::rc::Rc;
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::playback::TickOutcome;
 use faultscope_framework::run::session::Session;
+use faultscope_lab::i18n::fill;
 use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::block::{Figure, ShownControl};
 use faultscope_lesson::narrator::{NarratedRun, Refusal, Remark, reopen};
@@ -28,9 +29,10 @@ use crate::figure::{FigurePress, FigureView};
 use crate::handlers::editing::{self, Edit};
 use crate::handlers::intents;
 use crate::intent::Intent;
-use crate::narrator::Narrator;
+use crate::narrator::{NARRATOR_CODE, Narrator};
 use crate::state::SharedState;
 use crate::state::embed::MAX_SEEK_STEPS;
+use crate::strings;
 
 /// The least real time for which playback goes on after the last sentence, in microseconds.
 const MIN_FINAL_PLAYBACK_US: u64 = 2_000_000;
@@ -134,8 +136,10 @@ impl Activity for LiveFigure {
         state.moves.narrated.hold_event(self.progress.keeps_event);
         let has_new_remark = narration::update(state, is_frame);
         let other_sentence = self.narrate_second_run(state, is_frame);
-        let is_stale =
-            has_new_remark || !is_frame || state.run.is_edited || self.view.other_sentence != other_sentence;
+        // What the observer sees can change without a new remark.
+        let is_covered = state.run.read().perspective().seen_by.is_some();
+        let has_new_sentence = has_new_remark || is_covered || self.view.other_sentence != other_sentence;
+        let is_stale = has_new_sentence || !is_frame || state.run.is_edited;
         let has_new_view = is_stale && self.update_view(state, other_sentence);
         PanelChange::text_if(has_new_remark || has_new_view)
     }
@@ -153,6 +157,7 @@ impl LiveFigure {
     /// Turns an embed into a figure, at rest in its first frame or as a saved state has it.
     pub(crate) fn new(state: &mut SharedState, figure: Rc<Figure>, saved_state: Option<&str>) -> Self {
         state.is_figure = true;
+        state.narrator_code = Some(&NARRATOR_CODE);
         state.set_narrator(Narrator::with_script(figure.script.clone()));
         let mut live = Self {
             figure,
@@ -195,7 +200,9 @@ impl LiveFigure {
         self.edit_second_run(state, &|second| {
             second.advance(now_us, MAX_SEEK_STEPS);
             let change = MoveKind::change(key, second);
+            let perspective = second.perspective();
             *second = reopen::with_setting(second, key, value)?.retargeted(second)?.session;
+            second.set_perspective(perspective);
             second.advance(now_us, MAX_SEEK_STEPS);
             Ok(Some(change))
         });
@@ -267,7 +274,10 @@ impl LiveFigure {
                 run.write(|session| session.set_focus(focus));
             }
         }
-        let sentence = sentence_of(&state.moves.narrated);
+        let (sentence, other_sentence) = match covered_sentence(state) {
+            Some(sentence) => (sentence, other_sentence.map(|_| String::new())),
+            None => (sentence_of(&state.moves.narrated), other_sentence),
+        };
         let view = FigureView { controls: self.shown_controls(state), sentence, other_sentence };
         if view.sentence != self.view.sentence || view.other_sentence != self.view.other_sentence {
             self.progress.sentence_us = 0;
@@ -280,6 +290,21 @@ impl LiveFigure {
 
 fn sentence_of(narrated: &NarratedRun) -> String {
     narrated.telling().sentence.as_ref().map(Remark::text).unwrap_or_default()
+}
+
+/// Returns the sentence while only one node's knowledge is shown. Two runs are compared only while they stand still, because that
+/// replays both.
+fn covered_sentence(state: &SharedState) -> Option<String> {
+    let session = state.run.read();
+    let node = session.perspective().seen_by?;
+    let text = match state.comparison.as_ref().filter(|_| !state.player.is_continuous()) {
+        Some(second) if session.first_differing_input_us(&second.handle.read(), node).is_some() => {
+            strings::SEEN_BY_DIFFERENT
+        }
+        Some(_) => strings::SEEN_BY_SAME,
+        None => strings::SEEN_BY_SENTENCE,
+    };
+    Some(fill!(text, session.wording(state.environment.lang), node))
 }
 
 /// Returns whether no message is in flight, or held back by a forced write.

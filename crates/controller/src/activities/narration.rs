@@ -67,7 +67,9 @@ pub(super) fn update(state: &mut SharedState, is_fresh: bool) -> bool {
     if state.run.is_edited || narrated.plan().is_empty() {
         state.run.handle.write(|session| narrated.link_plan(session));
     }
-    let Some(narrator) = &mut state.narrator.narrator else { return false };
+    let (Some(narrator), Some(code)) = (&mut state.narrator.narrator, state.narrator_code) else {
+        return false;
+    };
     let session = state.run.read();
     if session.is_loading() {
         narrated.forget_story();
@@ -77,8 +79,13 @@ pub(super) fn update(state: &mut SharedState, is_fresh: bool) -> bool {
         return false;
     }
     let (met, had_plan) = (narrator.met.clone(), !narrated.plan().is_empty());
-    let has_changed =
-        narrator.update(narrated, &session, state.player.playback.is_playing(), state.environment.lang);
+    let has_changed = (code.update)(
+        narrator,
+        narrated,
+        &session,
+        state.player.playback.is_playing(),
+        state.environment.lang,
+    );
     drop(session);
     // The end of a forecast may add the requests that follow a fault.
     if !had_plan && !narrated.plan().is_empty() {

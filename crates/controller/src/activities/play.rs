@@ -107,7 +107,10 @@ impl Play {
         if narrator.script.start_spec(variant).is_none() || session.settings().needs_file() {
             return;
         }
-        let start = narrator.script.open_start(lab, variant, Some(&session));
+        let mut start = narrator.script.open_start(lab, variant, Some(&session));
+        if let Ok(start) = &mut start {
+            start.set_perspective(session.perspective());
+        }
         drop(session);
         match start {
             Ok(start) if pending == PendingStart::Push => state.push_run(start),

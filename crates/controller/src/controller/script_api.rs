@@ -128,6 +128,7 @@ fn restore_run(controller: &mut Controller, spec: &str, position: CursorPosition
     if controller.state.run.read().spec_without_cursor().to_string() != spec {
         let mut session = faultscope_catalogue::open(spec).map_err(|error| error.message(lang))?;
         session.set_custom_names(controller.state.run.read().custom_names().to_vec());
+        session.set_perspective(controller.state.run.read().perspective());
         controller.state.run.edit(|current| *current = session);
     }
     seek(controller, |session| session.go_to(position, u64::MAX))

@@ -109,6 +109,10 @@ pub(crate) fn apply(activity: &mut dyn Activity, state: &mut SharedState, intent
         Intent::OpenAndPlay(text) => other_runs::open_and_play(activity, state, &text),
         Intent::ShowRunAt(text, step) => other_runs::show_spec(activity, state, &text, step),
         Intent::RunProgram(code) => other_runs::run_program(activity, state, code),
+        Intent::Perspective(perspective) => {
+            state.close_menu();
+            state.set_perspective(perspective);
+        }
         Intent::Compare(versus) => {
             state.layout.overlay = None;
             state.notice = None;

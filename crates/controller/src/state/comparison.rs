@@ -1,5 +1,6 @@
 //! The second run, which is shown beside the displayed one.
 
+use faultscope_framework::run::perspective::Perspective;
 use faultscope_sim::Action;
 
 use super::SharedState;
@@ -18,6 +19,7 @@ impl SharedState {
         match opened {
             Ok(mut comparison) => {
                 comparison.follows_time = self.is_figure;
+                comparison.handle.write(|second| second.set_perspective(self.run.read().perspective()));
                 self.comparison = Some(comparison);
                 if self.layout.view_mode != ViewMode::Presentation {
                     self.layout.view_mode = ViewMode::Inspect;
@@ -28,6 +30,14 @@ impl SharedState {
                 self.notice =
                     Some(strings::COMPARISON_FAILED.fill(lang, &[("reason", &error.message(lang))]).into());
             }
+        }
+    }
+
+    /// Changes how both runs are looked at.
+    pub(crate) fn set_perspective(&mut self, perspective: Perspective) {
+        self.run.edit(|session| session.set_perspective(perspective));
+        if let Some(comparison) = &self.comparison {
+            comparison.handle.write(|second| second.set_perspective(perspective));
         }
     }
 

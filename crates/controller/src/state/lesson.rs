@@ -5,6 +5,7 @@
 use std::sync::Arc;
 
 use faultscope_framework::run::focus::Focus;
+use faultscope_framework::run::perspective::Perspective;
 use faultscope_framework::run::session::{CursorPosition, Session, SessionEvent};
 use faultscope_framework::run::view::View;
 use faultscope_lab::LessonSource;
@@ -228,6 +229,7 @@ impl SharedState {
     /// Closes the lesson or puzzle, and keeps its run unless it was the preview of a recording.
     pub(crate) fn leave_lesson(&mut self) {
         self.run.edit(|session| session.set_focus(Focus::default()));
+        self.set_perspective(Perspective::default());
         match std::mem::take(&mut self.lesson).recorded_run {
             Some(recorded) => self.replace_run(*recorded),
             None => {

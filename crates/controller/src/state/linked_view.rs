@@ -60,6 +60,7 @@ impl SharedState {
             opening: _,
             // This follows from the run and the moves that it tells.
             narrator: _,
+            narrator_code: _,
             // Only an embed has these.
             clip: _,
             beat_clip: _,

@@ -8,6 +8,7 @@
 
 use faultscope_catalogue::places::{PLAY_PREFIX, Place};
 use faultscope_framework::run::opening;
+use faultscope_framework::run::perspective::Perspective;
 use faultscope_framework::run::view::View;
 use faultscope_sim::RunSpec;
 
@@ -45,6 +46,7 @@ impl SharedState {
             && RunSpec { cursor: None, ..opening.clone() } == session.spec_without_cursor()
             && !view.has(PICKED)
             && session.panels().is_empty()
+            && session.perspective() == Perspective::default()
             && session.comparison().is_none();
         if !is_untouched {
             self.opening = None;

@@ -42,6 +42,10 @@ pub fn lines(
     has_evidence: bool,
     lang: Lang,
 ) -> Vec<ViolationLine> {
+    // Monitors see every node.
+    if session.perspective().seen_by.is_some() {
+        return Vec::new();
+    }
     let steps = lesson.map_or(0, LessonProgress::previous_cursor) + 1..=session.step();
     let violations = session.describe_violations(steps, lang);
     if !has_evidence {

@@ -25,6 +25,7 @@ mod narrator;
 mod one_narrator;
 mod opening;
 mod pacing;
+mod perspectives;
 mod practice;
 mod prelude;
 mod puzzles;

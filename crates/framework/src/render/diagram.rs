@@ -9,6 +9,8 @@
 //!    [`Board`] takes the place of the last two.
 //! 5. The picture is scaled to the size of the view.
 //!
+//! If only one node's knowledge is shown, `seen_by` draws the picture in place of the first four stages.
+//!
 //! The result is exact for one instant. [`Motion`] animates the changes from one such picture to the next.
 
 mod board;
@@ -29,6 +31,7 @@ mod note;
 mod partitions;
 mod places;
 mod route;
+mod seen_by;
 #[cfg(test)]
 mod tests;
 mod text_view;
@@ -72,6 +75,10 @@ pub struct Frame<'a> {
     pub focus: &'a Focus,
     /// The moves on offer, if the user schedules the run step by step.
     pub board: Option<&'a Board>,
+    /// The id of the lab's view, unless that is the usual one.
+    pub view: Option<&'static str>,
+    /// The node whose knowledge is all that is shown, and the session that has its steps.
+    pub seen_by: Option<(NodeId, &'a Session)>,
 }
 
 impl<'a> From<&'a Session> for Frame<'a> {
@@ -84,6 +91,8 @@ impl<'a> From<&'a Session> for Frame<'a> {
             custom_names: session.custom_names(),
             focus: session.focus(),
             board: None,
+            view: session.perspective().view,
+            seen_by: session.perspective().seen_by.map(|node| (node, session)),
         }
     }
 }
@@ -122,7 +131,7 @@ pub fn render_with_hotspots(
     frame: Frame<'_>,
     options: &RenderOptions,
 ) -> (Scene, Vec<PlacedHotspot>) {
-    let Frame { lab, variant, settings, state, custom_names, focus, board } = frame;
+    let Frame { lab, variant, settings, state, custom_names, focus, board, view, seen_by } = frame;
     let world = &state.world;
     let lang = options.lang;
     let zoom = zoom(options);
@@ -151,28 +160,20 @@ pub fn render_with_hotspots(
         lit_parts: &focus.lit_parts,
         hidden_parts: &focus.hidden_parts,
         hidden_nodes: &focus.hidden_nodes,
+        // The cards of a board need the room between the nodes.
+        view: view.filter(|_| !layout.is_step_by_step),
     };
     let mut diagram = Diagram::new(scene, source, &layout);
-    variant.draw(state, &mut diagram);
-    sort_by_key(&mut diagram.placements, |placement| placement.id);
-    diagram.add_badges_of_small_discs();
-    let mut barriers = Vec::new();
-    if !options.is_dashboard {
-        diagram.add_missing_names();
-        barriers = partitions::draw(&mut diagram, world, &focus.hidden_nodes);
-        links::draw(&mut diagram, world, &barriers);
-    }
-
-    dimming::conceal(&mut diagram, focus);
-    if options.is_text_view {
-        // Messages are listed separately, but a paused frame also names those that were just lost.
-        if options.is_paused && !options.is_dashboard && !layout.is_step_by_step {
-            messages::draw(&mut diagram, variant, focus, world, &barriers);
+    match seen_by.filter(|_| !layout.is_step_by_step && !options.is_dashboard) {
+        Some((observer, session)) => {
+            seen_by::draw(&mut diagram, session, observer);
+            draw_selection(&mut diagram);
         }
+        None => draw_whole_run(&mut diagram, frame, options),
+    }
+    if options.is_text_view {
         return (diagram.scene, Vec::new());
     }
-    dimming::dim(&mut diagram, focus);
-    draw_overlays(&mut diagram, frame, options, &barriers);
 
     let Diagram { mut scene, mut hotspots, .. } = diagram;
     scene.remove_overlapping_texts();
@@ -182,6 +183,30 @@ pub fn render_with_hotspots(
         scene.height = options.height;
     }
     (scene, hotspots)
+}
+
+/// Draws the lab's picture, and adds the rest of the run to it.
+fn draw_whole_run(diagram: &mut Diagram<'_>, frame: Frame<'_>, options: &RenderOptions) {
+    let Frame { variant, state, focus, .. } = frame;
+    let world = &state.world;
+    variant.draw(state, diagram);
+    sort_by_key(&mut diagram.placements, |placement| placement.id);
+    diagram.add_badges_of_small_discs();
+    let mut barriers = Vec::new();
+    if !options.is_dashboard {
+        diagram.add_missing_names();
+        barriers = partitions::draw(diagram, world, &focus.hidden_nodes);
+        links::draw(diagram, world, &barriers);
+    }
+
+    dimming::conceal(diagram, focus);
+    if !options.is_text_view {
+        dimming::dim(diagram, focus);
+        draw_overlays(diagram, frame, options, &barriers);
+    } else if options.is_paused && !options.is_dashboard && !diagram.is_step_by_step() {
+        // Messages are listed separately, but a paused frame also names those that were just lost.
+        messages::draw(diagram, variant, focus, world, &barriers);
+    }
 }
 
 /// Draws what lies on top of the lab's picture: the board or the messages, a lesson's note, and the selection.

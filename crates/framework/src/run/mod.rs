@@ -13,6 +13,7 @@ pub mod move_log;
 pub mod names;
 pub mod opening;
 pub mod pacing;
+pub mod perspective;
 pub mod playback;
 pub mod predicate;
 pub(crate) mod renaming;

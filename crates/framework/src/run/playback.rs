@@ -95,7 +95,9 @@ impl Playback {
 
     /// Returns what is dimmed or withheld in the current frame of `session`, or of another run that shares its clock.
     pub fn emphasis(&self, session: &Session) -> Emphasis {
-        self.playing().map(|transition| transition.emphasis(session, self.elapsed_us)).unwrap_or_default()
+        // The observer may not know of the event that would be lit.
+        let transition = self.playing().filter(|_| session.perspective().seen_by.is_none());
+        transition.map(|transition| transition.emphasis(session, self.elapsed_us)).unwrap_or_default()
     }
 
     /// Returns whether time stands still at a deciding event.

@@ -10,6 +10,7 @@ mod links;
 mod moves;
 mod node_names;
 mod node_roles;
+mod observation;
 mod random_faults;
 mod run_until;
 mod validation;
@@ -39,6 +40,7 @@ use faultscope_sim::{
 pub use moves::join_moves;
 pub use node_names::{NodeName, authors_names, in_all_languages, with_export_wording};
 pub use node_roles::NodeRoles;
+pub use observation::MAX_OBSERVED_STEPS;
 pub use random_faults::{MAX_FAULT_WINDOW_US, MAX_RANDOM_FAULTS, RandomFaults};
 pub use run_until::{Breakpoint, ForwardSearch, StopAt};
 use serde_json::Value;
@@ -48,6 +50,7 @@ use crate::run::comparison::{self, ComparisonSpec};
 use crate::run::focus::Focus;
 use crate::run::lesson_link;
 use crate::run::names::resolve_arguments;
+use crate::run::perspective::Perspective;
 use crate::run::view::View;
 use crate::strings;
 
@@ -104,6 +107,8 @@ pub struct Session {
     user_lesson: Option<Arc<str>>,
     names: node_names::Names,
     focus: Focus,
+    perspective: Perspective,
+    observed: observation::ObservedSteps,
     comparison: Option<ComparisonSpec>,
     loading: Option<PendingLoad>,
     has_changed_behavior: bool,
@@ -240,6 +245,9 @@ impl Session {
         }
         let (panels, mut view) = View::split(&spec.panels);
         let now_us = view.remove(links::TIME_FACT).and_then(|numbers| numbers.first().copied());
+        let joined = spec.actions.iter().filter_map(|scheduled| scheduled.action.node());
+        let perspective =
+            Perspective::take_from(&mut view, variant, config.nodes.iter().map(|node| node.id).chain(joined));
         Ok(Self {
             lab,
             variant,
@@ -262,6 +270,8 @@ impl Session {
             user_lesson: None,
             names: node_names::Names::new(spec),
             focus: Focus::default(),
+            perspective,
+            observed: observation::ObservedSteps::default(),
             comparison: None,
             loading: Some(PendingLoad {
                 cursor,

@@ -78,7 +78,7 @@ fn draw_ellipsis(diagram: &mut Diagram<'_>, id: NodeId, strip: Rect, first_index
 }
 
 /// Puts into words what an entry's position, colour and outline show.
-fn describe_entry(index: u64, chip: &Chip, lang: Lang) -> String {
+pub fn describe_entry(index: u64, chip: &Chip, lang: Lang) -> String {
     let mut entry = fill!(strings::ENTRY, lang, index, label = &chip.label);
     if let Tint::Epoch(term) = chip.tint {
         entry = fill!(strings::ENTRY_OF_TERM, lang, entry, term);

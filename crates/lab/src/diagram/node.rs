@@ -337,7 +337,7 @@ impl<'a> Diagram<'a> {
     }
 
     /// Returns widgets that draw on the same layer as node names, which stays visible when a lesson masks the data.
-    pub(super) fn name_widgets(&mut self, id: NodeId) -> WidgetPainter<'_> {
+    pub fn name_widgets(&mut self, id: NodeId) -> WidgetPainter<'_> {
         WidgetPainter { layer: Layer::Nodes, ..self.widgets(id) }
     }
 

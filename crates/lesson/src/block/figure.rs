@@ -12,6 +12,7 @@ use std::sync::Arc;
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
 use faultscope_framework::run::focus::Focus;
+use faultscope_framework::run::perspective::Perspective;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::VariantInfo;
 use faultscope_lab::control::{Control, ControlKind};
@@ -95,7 +96,8 @@ impl Figure {
     pub(super) fn new(block: &Block<'_>, start: Session, script: Script) -> Result<Self, BlockError> {
         let second = open_second_run(&start, &script);
         let has_setup = !start.variant().setup_presets(start.settings()).is_empty();
-        let is_lab_start = block.link.is_none() && block.scene_lines().next().is_none() && !has_setup;
+        let has_scene = block.scene_lines("first").next().is_some() || block.one_sided_line().is_some();
+        let is_lab_start = block.link.is_none() && !has_scene && !has_setup;
         let omissions = Omissions::read(block, &start)?;
         let mut figure =
             Self { start, script: Arc::new(script), is_lab_start, controls: Vec::new(), omissions };
@@ -189,6 +191,10 @@ impl Figure {
     ) -> Option<ShownControl> {
         let offer = self.controls.get(index)?;
         let own = self.control(offer, session, session.world())?;
+        if let Some(Perspective { seen_by: Some(observer), .. }) = self.perspective_after(index, session) {
+            let label = fill!(strings::FIGURE_COVER, session.wording(lang), name = observer);
+            return Some(ShownControl { index, label, kind: own.kind, is_repair: false, is_waiting: false });
+        }
         let mut repair = self.repair(offer, session);
         if let Some(other) = other {
             repair.extend(self.repair(offer, other));
@@ -203,6 +209,15 @@ impl Figure {
         };
         let kind = if is_repair { ControlKind::Button(repair) } else { own.kind };
         Some(ShownControl { index, label, kind, is_repair, is_waiting: false })
+    }
+
+    /// Returns the perspective to which the control at `index` changes, if it is the one that reveals the whole run or covers it
+    /// again.
+    pub fn perspective_after(&self, index: usize, session: &Session) -> Option<Perspective> {
+        self.controls.get(index).filter(|offer| matches!(offer.kind, OfferKind::Reveal))?;
+        let current = session.perspective();
+        let seen_by = self.start.perspective().seen_by.filter(|_| current.seen_by.is_none());
+        Some(Perspective { seen_by, ..current })
     }
 
     /// Lists nodes by their nouns, or else by their ids, which the session's wording turns into names.
@@ -231,7 +246,7 @@ impl Figure {
         let Some(offer) = self.controls.get(shown.index) else { return String::new() };
         let repair: &[Action] = match (&shown.kind, &offer.kind, &offer.label) {
             (ControlKind::Button(actions), ..) if shown.is_repair => actions,
-            (_, OfferKind::Lab | OfferKind::Heal, _) => return offer.id.clone(),
+            (_, OfferKind::Lab | OfferKind::Heal | OfferKind::Reveal, _) => return offer.id.clone(),
             (.., Some(label)) => return to_id(label),
             _ => &[],
         };
@@ -307,6 +322,7 @@ impl Figure {
             OfferKind::Heal => Control::heal_with(repairs(session, world)),
             // Its label is the author's, and only its plan has actions.
             OfferKind::Sequence(_) => Control::button("sequence", Control::HEAL_LABEL, []),
+            OfferKind::Reveal => Control::button("reveal", strings::FIGURE_REVEAL, []),
             OfferKind::Variants(variants) => variant_switch(variants, session),
             OfferKind::Traffic => traffic_switch(&self.script, session)?,
             OfferKind::Crash(nodes) => {

@@ -73,8 +73,11 @@ impl BlockKind {
 
     fn uses(self, keyword: &str) -> bool {
         let own: &[&str] = match self {
-            Self::Figure => &["run", "do", "until", "control", "show", "hide", "speed"],
-            Self::Clip => &["run", "do", "until", "start", "end", "speed", "loop"],
+            Self::Figure => &[
+                "run", "do", "until", "first", "second", "control", "show", "hide", "view", "seen-by",
+                "speed",
+            ],
+            Self::Clip => &["run", "do", "until", "view", "seen-by", "start", "end", "speed", "loop"],
             Self::OwnLesson => &["run", "clip", "loop", "exercise"],
             Self::Lesson => &["run", "lesson", "lesson-src", "speed", "clip", "loop", "exercise"],
             Self::Puzzle => &["run", "lesson", "lesson-src"],
@@ -103,7 +106,9 @@ impl BlockKind {
             (Self::Lesson, "start" | "end") => strings::BLOCK_SPAN_OF_LESSON,
             (Self::Lesson, "control" | "do" | "until") => strings::BLOCK_LESSON_HAS_RUN,
             (Self::OwnLesson, "control" | "do" | "until") => strings::BLOCK_OUTSIDE_STEP,
-            (Self::Clip | Self::OwnLesson, "show" | "hide") => strings::BLOCK_ONLY_IN_FIGURE,
+            (Self::Clip | Self::OwnLesson, "show" | "hide" | "first" | "second") => {
+                strings::BLOCK_ONLY_IN_FIGURE
+            }
             (Self::Figure, "start" | "end" | "loop" | "clip") => strings::BLOCK_ONLY_IN_CLIP,
             (Self::Clip, "clip") => strings::BLOCK_CLIP_NEEDS_LESSON,
             (Self::Clip, "exercise") => strings::BLOCK_EXERCISE_NEEDS_LESSON,

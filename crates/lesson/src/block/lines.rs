@@ -34,14 +34,18 @@ const KEYWORDS: &[&str] = &[
     "leader",
     "show",
     "hide",
+    "view",
+    "seen-by",
     "do",
     "until",
+    "first",
+    "second",
     "control",
     "setup",
     "experiment",
 ];
 /// The keywords that may start several lines.
-const REPEATABLE: &[&str] = &["set", "name", "show", "hide", "do", "until", "control"];
+const REPEATABLE: &[&str] = &["set", "name", "show", "hide", "do", "until", "first", "second", "control"];
 
 /// Starts a line that says what the block should show. Only `faultscope lesson` reads it.
 pub const CHECK_KEYWORD: &str = "check";
@@ -65,7 +69,7 @@ fn read_lines(text: &str) -> Vec<Line<'_>> {
         "run" | "lab" => true,
         // A lesson reads `name n1 Alice` itself, but only the block can read a role, as in `name bank Alice, Bob`.
         "name" if has_steps => has_lab && line.inner().keyword.parse::<NodeId>().is_err(),
-        "hide" => !has_steps,
+        "hide" | "view" | "seen-by" => !has_steps,
         other => !has_steps || KEYWORDS.contains(&other) || DISPLAY_ATTRIBUTES.contains(&other),
     };
     let texts = text.lines().map(|text| if has_steps { text } else { text.trim() });
@@ -172,6 +176,9 @@ fn syntax_problem(kind: BlockKind, lines: &[Line<'_>], index: usize) -> Option<L
         other if is_repeated && !REPEATABLE.contains(&other) => Some(SYNTAX_DUPLICATE),
         "name" | "set" if is_quoted(line.inner().value) => Some(strings::BLOCK_QUOTES),
         "control" if line.value.split(" as ").skip(1).any(is_quoted) => Some(strings::BLOCK_QUOTES),
+        "first" | "second" if !matches!(line.inner().keyword, "do" | "until") => {
+            Some(strings::BLOCK_SIDE_NEEDS_INSTRUCTION)
+        }
         "title" if kind == BlockKind::Figure && !loads_on_click() => Some(strings::BLOCK_TITLE),
         _ => None,
     }
@@ -318,9 +325,16 @@ impl<'a> Block<'a> {
         controls.chain(self.lines("set").map(|it| it.inner().keyword)).any(is_id) || linked.any(is_id)
     }
 
-    /// Returns the `do` and `until` lines, which lead to the first frame.
-    pub(super) fn scene_lines(&self) -> impl Iterator<Item = Line<'a>> {
-        self.lines.iter().copied().filter(|line| matches!(line.keyword, "do" | "until"))
+    /// Returns the `do` and `until` lines that lead to the first frame of one run. `side` is `first` or `second`.
+    pub(super) fn scene_lines(&self, side: &'static str) -> impl Iterator<Item = Line<'a>> {
+        let lines =
+            self.lines.iter().map(move |&line| if line.keyword == side { line.inner() } else { line });
+        lines.filter(|line| matches!(line.keyword, "do" | "until"))
+    }
+
+    /// Returns the first line that applies to only one of two runs, if any.
+    pub(super) fn one_sided_line(&self) -> Option<Line<'a>> {
+        self.line("first").or_else(|| self.line("second"))
     }
 
     /// Returns the one or two variants of the `variant` line, if there is one.

@@ -83,7 +83,10 @@ impl Omissions {
     fn unused_extras(block: &Block<'_>, start: &Session) -> Self {
         let mut omitted = Self::default();
         for &(part, ids) in start.variant().extras() {
-            if !ids.iter().any(|&id| block.uses(id) || id == start.variant().info().id) {
+            let is_used = |id| {
+                block.uses(id) || id == start.variant().info().id || Some(id) == start.perspective().view
+            };
+            if !ids.iter().copied().any(is_used) {
                 omitted.parts.push(part.to_owned());
                 omitted.idle.extend(clients_called(part, start));
             }

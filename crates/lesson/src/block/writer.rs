@@ -2,6 +2,7 @@
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::comparison::ComparisonSpec;
+use faultscope_framework::run::perspective::Perspective;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::Lang;
 use faultscope_lab::schema::{Setting, SettingKind};
@@ -48,6 +49,12 @@ pub fn write_figure(session: &Session, script: &Script) -> Result<String, BlockE
     lines.extend(other_settings);
     // A single name may be that of a node which only the settings add.
     lines.extend(singles);
+
+    let Perspective { view, seen_by } = session.perspective();
+    lines.extend(view.map(|id| format!("view {id}")));
+    // A block cannot name a node that joins later.
+    let observer = seen_by.filter(|id| session.run().config().nodes.iter().any(|node| node.id == *id));
+    lines.extend(observer.map(|id| format!("seen-by {id}")));
 
     let start = open(&lines)?;
     if start.seed() != session.seed() {

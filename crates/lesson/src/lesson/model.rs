@@ -10,6 +10,7 @@ use faultscope_lab::open_error::OpenError;
 use faultscope_sim::{Action, NodeAction, RunSpec, SimConfig};
 
 use crate::language::moves::{Instruction, InstructionKind};
+use crate::language::perspective::PerspectiveLine;
 use crate::language::scope::{ActionTemplate, PredicateTemplate};
 use crate::{LessonError, LessonErrorKind, Miss, is_free_action};
 
@@ -28,6 +29,8 @@ pub struct Lesson {
     pub recap: Vec<LocalizedString>,
     /// The author's names for nodes.
     pub(crate) node_names: Vec<NodeName>,
+    /// The `view` and `seen-by` lines, which apply to each of its runs.
+    pub(super) perspective: Vec<PerspectiveLine>,
     /// The file's text if any node has a name, for [`Lesson::for_lab`].
     pub(super) source_with_names: String,
     /// The nodes and parts under `hide`.

@@ -19,6 +19,7 @@ use self::step::parse_step;
 use super::beat_parser::parse_words;
 use super::model::{Lesson, LessonStep};
 use crate::language::condition::MOVED;
+use crate::language::perspective::PerspectiveLine;
 use crate::language::placeholders::{self, named_node};
 use crate::language::scope::{PLACEHOLDER, Scope};
 use crate::language::syntax::{EntryExt, parse_translations, set_once};
@@ -27,7 +28,8 @@ use crate::{LessonError, LessonErrorKind, MAX_LESSON_BYTES};
 /// The id of a lesson that specifies none.
 const DEFAULT_ID: &str = "lesson";
 /// The keywords of the outermost lines.
-const FILE_KEYWORDS: &[&str] = &["lesson", "title", "run", "name", "hide", "step", "recap"];
+const FILE_KEYWORDS: &[&str] =
+    &["lesson", "title", "run", "name", "view", "seen-by", "hide", "step", "recap"];
 
 fn parse_node_name(entry: &Entry<'_>, known: &[NodeName]) -> Result<NodeName, LessonError> {
     let (id, inline) = entry.rest.split_once(' ').unwrap_or((entry.rest, ""));
@@ -91,7 +93,7 @@ impl Lesson {
         }
         let entries = faultscope_i18n::parse(text);
         let entries = entries.map_err(|error| LessonError::new(error.line, LessonErrorKind::Indentation))?;
-        let Header { id, title, run, node_names, recap } = Header::parse(&entries)?;
+        let Header { id, title, run, node_names, perspective, recap } = Header::parse(&entries)?;
         let missing = |what| LessonError::new(text.lines().count().max(1), LessonErrorKind::Missing(what));
         let run_entry = run.ok_or_else(|| missing("run"))?;
         let run = parse_run(run_entry, &node_names)?;
@@ -127,6 +129,7 @@ impl Lesson {
             steps,
             recap,
             node_names,
+            perspective,
             source_with_names,
             hidden,
             placeholders: distinct_placeholder_keys(&entries),
@@ -143,6 +146,7 @@ struct Header<'a> {
     /// The `run` line, which can be parsed only once all names are known.
     run: Option<&'a Entry<'a>>,
     node_names: Vec<NodeName>,
+    perspective: Vec<PerspectiveLine>,
     recap: Vec<LocalizedString>,
 }
 
@@ -156,6 +160,14 @@ impl<'a> Header<'a> {
                 "name" => header.node_names.push(parse_node_name(entry, &header.node_names)?),
                 "run" => set_once(&mut header.run, entry, entry)?,
                 "recap" => header.recap.push(parse_translations(entry, entry.rest)?),
+                "view" | "seen-by" => {
+                    let keyword = entry.keyword.to_owned();
+                    if header.perspective.iter().any(|line| line.keyword == keyword) {
+                        return Err(entry.error(LessonErrorKind::Repeated(keyword)));
+                    }
+                    let value = entry.rest.to_owned();
+                    header.perspective.push(PerspectiveLine { number: entry.line, keyword, value });
+                }
                 "hide" | "step" => {}
                 _ => return Err(entry.unknown_keyword(FILE_KEYWORDS)),
             }

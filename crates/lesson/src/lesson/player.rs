@@ -410,6 +410,9 @@ fn open_run(lab: &'static Lab, lesson: &Lesson, run: &RunSpec, line: usize) -> R
     let mut session =
         Session::open(lab, &run).map_err(|error| LessonError::new(line, LessonErrorKind::Run(error)))?;
     session.set_custom_names(lesson.node_names.clone());
+    for line in &lesson.perspective {
+        line.apply(&mut session)?;
+    }
     Ok(session)
 }
 

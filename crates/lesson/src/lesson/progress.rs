@@ -222,6 +222,7 @@ impl LessonProgress {
         }
         linked.set_custom_names(session.custom_names().to_vec());
         linked.set_focus(session.focus().clone());
+        linked.set_perspective(session.perspective());
         let has_arrived =
             !linked.is_loading() && linked.cursor_position() == linked.position_after(session.step());
         if has_arrived && linked_run == session.spec_without_cursor() {

@@ -83,6 +83,11 @@ impl Remark {
         Self { kind: RemarkKind::Move, ..Self::refusal(sentence) }
     }
 
+    /// Wraps finished words about the state at the cursor.
+    pub fn of_situation(sentence: &str) -> Self {
+        Self { kind: RemarkKind::Situation, ..Self::refusal(sentence) }
+    }
+
     /// Returns the nodes that the sentence names.
     pub(super) fn nodes(&self) -> impl Iterator<Item = NodeId> {
         self.text.spans.iter().filter_map(|(role, _)| match role {

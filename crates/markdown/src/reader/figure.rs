@@ -13,12 +13,14 @@ use faultscope_core::NodeId;
 use faultscope_framework::render::diagram;
 use faultscope_framework::run::focus::Focus;
 use faultscope_framework::run::move_log::VARIANT_KEY;
+use faultscope_framework::run::perspective::Perspective;
 use faultscope_framework::run::predicate::Predicate;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::control::{ControlKind, SwitchOption};
 use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_lab::interaction::Interaction;
+use faultscope_lab::units::format_time;
 use faultscope_lesson::block::{Figure, ShownControl};
 use faultscope_lesson::language::moves::{
     Actor, Instruction, InstructionContext, find_button_id, first_match,
@@ -36,7 +38,8 @@ const FRAME_MS: f64 = 50.0;
 const MAX_PLAYBACK_MS: f64 = 60_000.0;
 
 /// The instructions that only a check has.
-const OWN_VERBS: &str = "choose, tap, drag, reset, width, watch, says, ends, shows, draws or assert";
+const OWN_VERBS: &str =
+    "choose, tap, drag, reset, width, watch, says, ends, shows, draws, indistinguishable or assert";
 
 /// A figure, and the reader's mouse on the picture of its first run.
 pub struct FigurePage {
@@ -170,7 +173,7 @@ impl FigurePage {
         let (mut entries, actions) = match selection.item {
             Selection::Node(id) if selection.shows_popover => {
                 let menu = NodeMenu::new(&session, id, None, Lang::En);
-                (menu.lab_actions, menu.actions)
+                ([menu.lab_actions, menu.perspectives].concat(), menu.actions)
             }
             Selection::Message(id) if selection.shows_popover => {
                 let message = session.world().message_in_flight(id);
@@ -216,6 +219,7 @@ impl FigurePage {
     pub fn operate(&mut self, index: usize) -> bool {
         let Some(control) = self.controls().find(|it| it.index == index).cloned() else { return false };
         let acts = !matches!(control.kind, ControlKind::Button(_))
+            || self.figure.perspective_after(index, &self.figure.start).is_some()
             || self.runs().any(|run| !self.figure.plan(&control, &run.read()).is_empty());
         let intent = match control.kind {
             ControlKind::Button(_) => Some(Intent::for_activity(FigurePress(index))),
@@ -245,6 +249,7 @@ impl FigurePage {
     pub fn has_part(&self, part: &str) -> bool {
         self.runs().any(|run| {
             let mut session = run.read().fork();
+            session.set_perspective(Perspective { seen_by: None, ..session.perspective() });
             (self.figure.start.step().min(session.step())..=session.step()).any(|step| {
                 session.seek_step(step);
                 let [with, without] = [Vec::new(), vec![part.to_owned()]].map(|hidden_parts| {
@@ -259,6 +264,21 @@ impl FigurePage {
                 with != without
             })
         })
+    }
+
+    /// Checks that the node of the `seen-by` line has had the same inputs in both runs.
+    fn check_same_inputs(&self) -> Result<(), Failure> {
+        let runs = Vec::from_iter(self.runs().map(SessionHandle::read));
+        let ([first, second], Some(observer)) = (&runs[..], self.figure.start.perspective().seen_by) else {
+            return Err(Failure::invalid("the block needs a “seen-by” line and two runs"));
+        };
+        match first.first_differing_input_us(second, observer) {
+            Some(at_us) => {
+                let (name, time) = (first.node_name(observer, Lang::En), format_time(at_us));
+                Err(Failure::Unmet(format!("the inputs of {name} first differ at {time}")))
+            }
+            None => Ok(()),
+        }
     }
 
     /// Follows an instruction of the language of moves.
@@ -370,6 +390,9 @@ impl Actor for Reader<'_> {
 
 impl Subject for FigurePage {
     fn act(&mut self, verb: &str, argument: &str) -> Result<(), Failure> {
+        if (verb, argument) == ("indistinguishable", "") {
+            return self.check_same_inputs();
+        }
         if !matches!((verb, argument), ("until", _) | ("wait", "")) {
             self.sentences = Default::default();
         }

@@ -5,6 +5,8 @@ use faultscope_practice::Text;
 use faultscope_practice::text::Localize;
 use faultscope_scene::{HitTarget, Layer, Pen, Scene};
 
+use crate::log_entry;
+
 pub(crate) const MARGIN: f64 = 10.0;
 pub(crate) const CELL_HEIGHT: f64 = 38.0;
 pub(crate) const MAX_CELL_WIDTH: f64 = 56.0;
@@ -52,16 +54,12 @@ impl LogGrid {
     /// Draws the entries that have these terms.
     pub(crate) fn log(&mut self, row: usize, terms: &[u64]) {
         for (column, &term) in terms.iter().enumerate() {
-            let style = Style::fill(ColorToken::Epoch(term)).with_stroke(ColorToken::EpochInk(term), 1.25);
-            self.labelled_box(self.cell(row, column), &term.to_string(), style);
+            self.labelled_box(self.cell(row, column), &term.to_string(), log_entry::style(term));
         }
     }
 
     pub(crate) fn labelled_box(&mut self, area: Rect, content: &str, style: Style) {
-        let large = TextStyle::sans(18.0);
-        let text_style = if large.width_of(content) + 8.0 < area.width { large } else { SMALL };
-        self.pen().rect(area.inset(2.0, 0.0), 5.0, style);
-        self.label(area.center(), &content, text_style.middle(), ColorToken::Ink);
+        log_entry::draw(&mut self.pen(), area, content, "", style);
     }
 
     pub(crate) fn row(&self, row: usize) -> Rect {

@@ -8,6 +8,7 @@ use faultscope_protocol::raft::{
     Command, Entry, LogOperation, MemberSet, Message, Note, Raft, Reply, Role, Server,
 };
 
+use super::comparisons::Comparisons;
 use super::message_fault::MessageFault;
 use crate::query::{is_writing, leader};
 use crate::strings::timer_name;
@@ -92,6 +93,7 @@ pub(crate) struct RaftHistory {
     servers: VecMap<NodeId, ServerRecord>,
     pub(super) requests: VecMap<NodeId, LatestCommand>,
     pub(super) arrivals: VecMap<NodeId, Arrivals>,
+    pub(super) comparisons: VecMap<NodeId, Comparisons>,
     pub(super) message_fault: Option<MessageFault>,
     /// The latest repair of a log, if leaders step back one entry at a time.
     pub(super) probes: Probes,
@@ -223,6 +225,9 @@ impl History<Raft> for RaftHistory {
         if let Some(server) = node.machine().and_then(Raft::as_server) {
             self.record_server(node, server, step);
             self.record_commits(server);
+            if let Some(params) = node.params() {
+                self.comparisons.entry(node.id).or_default().record(server, params, step);
+            }
             self.record_disruption(world, node.id, server, step);
             self.record_arrivals(node.id, server, step.at_us);
             if node.params().is_some_and(|params| !params.skips_terms) {

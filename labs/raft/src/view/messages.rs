@@ -68,7 +68,7 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
             if recipient.is_none_or(|server| server.role == Role::Leader && server.current_term >= term)
                 && !is_from_rival(term) =>
         {
-            localized(strings::LOG_MISMATCH)
+            localized(strings::LOG_MISMATCH).with_symbol("≠")
         }
         Message::AppendEntriesReply { term, .. } => {
             // Only the first rejection deposes a leader.

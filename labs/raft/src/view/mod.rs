@@ -1,4 +1,5 @@
 //! The view, whose diagram shows servers on a disc in the colour of their term, and a table of their logs.
+//! In the view `logs`, that table fills the picture.
 //!
 //! A lesson can name these parts:
 //!
@@ -9,10 +10,12 @@
 //! - The outline of a `majority`, which is also `reached` once it is filled. Lighting `majority` holds that moment.
 
 mod appearance;
+mod comparisons;
 mod fields;
 mod gestures;
 mod history;
 mod log;
+mod logs;
 mod message_fault;
 mod messages;
 mod picture;
@@ -22,6 +25,7 @@ mod tally;
 use std::cmp::Ordering;
 
 use faultscope_lab::prelude::*;
+use faultscope_lab::view::AlternativeView;
 use faultscope_lab_shared::raft_diagram;
 use faultscope_protocol::raft::{Message, Note, Raft, Role};
 
@@ -47,6 +51,7 @@ impl LabView for RaftModel {
         ("clients", &["write", "traffic", "clients"]),
         ("logs", &["write", "traffic", "commands", "logs", "snapshot"]),
     ];
+    const VIEWS: &'static [AlternativeView] = &[AlternativeView { id: "logs", title: strings::LOGS_VIEW }];
     const ANSWER_PARTS: &'static [&'static str] = &["majority"];
 
     /// Returns a subset of [`state`] that includes `key`. The log is omitted unless requested, because formatting
@@ -132,7 +137,10 @@ impl LabView for RaftModel {
     }
 
     fn draw(&self, world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
-        picture::draw(world, history, diagram);
+        match diagram.view() {
+            Some(_) => logs::draw(world, history, diagram),
+            None => picture::draw(world, history, diagram),
+        }
         if diagram.accepts_gestures() {
             gestures::declare(world, diagram);
         }

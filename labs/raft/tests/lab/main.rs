@@ -5,6 +5,7 @@ mod benchmark_models;
 mod diagram;
 mod experiments;
 mod homework;
+mod logs_view;
 mod partial_connectivity;
 mod products;
 mod reported_bugs;

@@ -17,6 +17,11 @@ use crate::strings;
 impl LiveFigure {
     /// Presses the figure's button at `index`. A fault may first start a request, and wait for its moment.
     pub(super) fn press(&mut self, state: &mut SharedState, index: usize) {
+        let perspective = self.figure.perspective_after(index, &state.run.read());
+        if let Some(perspective) = perspective {
+            state.close_menu();
+            return state.set_perspective(perspective);
+        }
         let was_repair = self.view.controls.iter().any(|control| control.index == index && control.is_repair);
         // An impatient reader still gets what they asked for before.
         let chosen = self.narrations(state).flat_map(NarratedRun::plan).filter(|planned| planned.is_chosen);

@@ -57,6 +57,7 @@ impl LiveFigure {
         let is_untouched = now.runs == first.runs
             && now.violations == first.violations
             && view.is_empty()
+            && state.run.read().perspective() == self.figure.start.perspective()
             && self.narrations(state).all(|run| run.plan().is_empty() && run.log.is_empty());
         if is_untouched && (now.position == first.position || state.player.is_continuous()) {
             return None;

@@ -119,6 +119,7 @@ fn adopt_reopened(state: &mut SharedState, reopened: Result<ReopenedRun, OpenErr
     };
     let ReopenedRun { mut session, mut omitted } =
         reopened.inspect_err(|error| state.report_rejection(error)).ok()?;
+    session.set_perspective(state.run.read().perspective());
     omitted.extend(session.restore_branches(state.run.read().saved_branches()));
     // A reopened comparison has no undo history, and would fall out of step.
     if state.comparison.is_none() {

@@ -7,6 +7,7 @@
 use faultscope_core::NodeId;
 use faultscope_core::collections::sort_by_key;
 use faultscope_framework::render::diagram::hotspots;
+use faultscope_framework::run::perspective::Perspective;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::control::ControlKind;
@@ -15,6 +16,7 @@ use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_lab::interaction::{HotspotKind, Interaction};
 use faultscope_lab::units::format_time;
 use faultscope_lesson::exercise::Exercise;
+use faultscope_lesson::lesson::progress::find_link_token;
 use faultscope_sim::{Action, ArmedTimer, InFlightMessage, InboxOrder, Node, Status};
 use serde_json::Value;
 
@@ -84,19 +86,29 @@ pub struct NodeMenu {
     pub lab_actions: Vec<(String, Intent)>,
     /// The [`node_actions`] that those do not repeat.
     pub actions: Vec<ContextAction>,
+    /// The label and the intent of each entry that changes whose knowledge is shown. They come last.
+    pub perspectives: Vec<(String, Intent)>,
 }
 
 impl NodeMenu {
     /// Creates the menu at the cursor. In an exercise, it has only the moves that the exercise allows.
     pub fn new(session: &Session, id: NodeId, rules: Option<&ExerciseRules>, lang: Lang) -> Self {
         match rules {
-            Some(_) => Self { lab_actions: Vec::new(), actions: node_actions(session, id, rules, lang) },
+            Some(_) => {
+                let actions = node_actions(session, id, rules, lang);
+                Self { lab_actions: Vec::new(), actions, perspectives: Vec::new() }
+            }
             None => Self::unrestricted(session, id, lang),
         }
     }
 
     /// Creates the menu outside an exercise. Unlike [`Self::new`], it links no code of exercises.
     pub fn unrestricted(session: &Session, id: NodeId, lang: Lang) -> Self {
+        let perspectives = perspective_entries(session, id, lang);
+        // An entry such as *Restart* would give the node's state away.
+        if session.perspective().seen_by.is_some_and(|observer| observer != id) {
+            return Self { lab_actions: Vec::new(), actions: Vec::new(), perspectives };
+        }
         let lab_actions = lab_actions(session, id, lang);
         let node = session.world().node(id);
         let mut actions = node.map_or_else(Vec::new, |node| all_node_actions(session, node, lang));
@@ -106,8 +118,24 @@ impl NodeMenu {
                 actions.retain(|item| own != std::slice::from_ref(&item.action));
             }
         }
-        Self { lab_actions, actions }
+        Self { lab_actions, actions, perspectives }
     }
+}
+
+/// Returns the entries that show only what a node knows, or everything again. A lesson keeps its own perspective.
+fn perspective_entries(session: &Session, id: NodeId, lang: Lang) -> Vec<(String, Intent)> {
+    if session.user_lesson().is_some() || find_link_token(session.panels()).is_some() {
+        return Vec::new();
+    }
+    let current = session.perspective();
+    let mut entries = Vec::new();
+    for (label, seen_by) in [(strings::SHOW_SEEN_BY, Some(id)), (strings::SHOW_EVERYTHING, None)] {
+        if seen_by != current.seen_by {
+            entries
+                .push((label.get(lang).to_owned(), Intent::Perspective(Perspective { seen_by, ..current })));
+        }
+    }
+    entries
 }
 
 /// Returns the label and the intent of each of the lab's own actions on a node.

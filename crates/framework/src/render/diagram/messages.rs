@@ -47,13 +47,16 @@ struct Styler<'a> {
     fit_names: Option<NameFitter<'a>>,
     /// Whether a lesson's step has ended with more than [`MAX_RESTING_TOKENS`] messages in flight.
     is_crowded_at_rest: bool,
+    /// See [`Diagram::quiet_messages`].
+    quiet_messages: Vec<u64>,
 }
 
 impl Styler<'_> {
     fn style<'m>(&self, message: &'m InFlightMessage) -> StyledMessage<'m> {
         let focus = self.focus;
         let style = focus.message_style(self.variant, self.world, message, self.wording);
-        let style = names::in_message(style, self.fit_names);
+        let mut style = names::in_message(style, self.fit_names);
+        style.is_background |= self.quiet_messages.contains(&message.id);
         let is_faint = is_unlit(focus, message)
             || (focus.dims() && style.is_background)
             || (self.is_crowded_at_rest && !focus.lights(message.body.name()));
@@ -77,6 +80,7 @@ pub(super) fn draw(
         wording: diagram.wording(),
         fit_names: diagram.source.fit_names,
         is_crowded_at_rest: focus.is_at_rest && world.messages_in_flight().nth(MAX_RESTING_TOKENS).is_some(),
+        quiet_messages: std::mem::take(&mut diagram.quiet_messages),
     };
     draw_unanswered(diagram, focus, world);
     // Crosses fade in virtual time, so those in a figure that has stopped would stay for good. The figure cannot play on
@@ -87,6 +91,7 @@ pub(super) fn draw(
     let current: Vec<_> = world.messages_in_flight().map(|message| as_of(world, message, now_us)).collect();
     let mut in_flight: Vec<&InFlightMessage> = current.iter().map(AsRef::as_ref).collect();
     in_flight.retain(|message| !is_hidden(focus, message) && !focus.withholds(world, message, now_us));
+    in_flight.retain(|message| !diagram.drawn_messages.contains(&message.id));
     if !shows_losses {
         in_flight.retain(|message| message.held || message.outcome == DeliveryOutcome::Arrive);
     }

@@ -26,6 +26,8 @@ fn render_cluster(count: u16, (class, width, height): (ScreenClass, f64, f64)) -
         custom_names: &[],
         focus: Focus::NONE,
         board: None,
+        view: None,
+        seen_by: None,
     };
     let options = RenderOptions { width, height, class, now_us: 60_000, ..RenderOptions::default() };
     (render_into(Scene::default(), frame, &options), world.messages_in_flight().count())

@@ -29,7 +29,7 @@ impl TextView {
         let options = RenderOptions { now_us: session.now_us(), is_text_view: true, ..options };
         let scene = super::render(session, &options);
         let SceneTexts { by_node, mut shared } = read_texts(&scene, session, lang);
-        if !options.is_dashboard {
+        if !options.is_dashboard && session.perspective().seen_by.is_none() {
             for partition in session.world().partitions() {
                 shared.push(describe_partition(session, partition, lang));
             }
@@ -133,7 +133,7 @@ fn node_parts(session: &Session, id: NodeId, texts: &[String], lang: Lang) -> Ve
     let name = session.node_name(id, lang);
     let fault = session.world().node(id).map(|node| node.status).filter(|status| *status != Status::Up);
     let mut parts = vec![name.clone()];
-    if let Some(status) = fault {
+    if let Some(status) = fault.filter(|_| session.perspective().seen_by.is_none()) {
         parts.push(status_label(status).get(lang).to_owned());
     }
     let known = parts.len();

@@ -44,19 +44,21 @@ impl Session {
         })
     }
 
-    /// Returns the [full run spec](Self::spec) with the facts of `view`, and the cursor's time.
+    /// Returns the [full run spec](Self::spec) with the facts of `view`, the perspective and the cursor's time.
     pub fn spec_with_view(&self, view: View) -> RunSpec {
         let mut spec = self.spec();
-        self.with_time(view).append_to(&mut spec.panels);
+        self.with_own_facts(view).append_to(&mut spec.panels);
         spec
     }
 
     /// Returns whether [`Self::link`] has room for the whole view.
     pub fn link_holds_view(&self) -> bool {
-        self.with_time(self.view.clone()).append_to(&mut self.panels.clone())
+        self.with_own_facts(self.view.clone()).append_to(&mut self.panels.clone())
     }
 
-    fn with_time(&self, mut view: View) -> View {
+    /// Adds the perspective, and the cursor's time.
+    fn with_own_facts(&self, mut view: View) -> View {
+        self.perspective.add_to(&mut view);
         let is_between_steps =
             self.link_cursor() == self.step() && self.cursor_position() != self.position_after(self.step());
         let now_us = self.loading.map_or(is_between_steps.then(|| self.now_us()), |loading| loading.now_us);
@@ -66,7 +68,7 @@ impl Session {
         view
     }
 
-    /// Returns what the link says about the screen, apart from the cursor's time.
+    /// Returns what the link says about the screen, apart from the perspective and the cursor's time.
     pub const fn view(&self) -> &View {
         &self.view
     }

@@ -39,6 +39,8 @@ pub(super) enum OfferKind {
     Traffic,
     /// *Heal*, in a lab that has no such button.
     Heal,
+    /// The switch between what the observer sees and the whole run.
+    Reveal,
     Crash(Vec<NodeId>),
     Isolate(Vec<NodeId>),
     /// The author's own button.
@@ -131,6 +133,8 @@ impl Offer {
             ("variant", _) => OfferKind::Variants(read_variants(line, session.lab())?),
             ("traffic", "") if has_traffic => OfferKind::Traffic,
             ("heal", "") => OfferKind::Heal,
+            ("reveal", "") if session.perspective().seen_by.is_some() => OfferKind::Reveal,
+            ("reveal", "") => return Err(line.refusal(strings::BLOCK_REVEAL_NEEDS_OBSERVER, "")),
             (CRASH_ID, names) if !names.is_empty() => OfferKind::Crash(read_nodes(line, session)?),
             (ISOLATE_ID, names) if !names.is_empty() => OfferKind::Isolate(read_nodes(line, session)?),
             (verb, name) => {
@@ -146,7 +150,7 @@ impl Offer {
 
 /// Lists what may follow `control`: the `ids` of the lab's controls, and then the controls that any figure can have.
 fn known_controls(ids: &[String], has_traffic: bool) -> Vec<&str> {
-    let mut general = vec!["crash NAME", "isolate NAME", "heal", "variant", "do ACTION as LABEL"];
+    let mut general = vec!["crash NAME", "isolate NAME", "heal", "variant", "do ACTION as LABEL", "reveal"];
     if has_traffic {
         general.push("traffic");
     }

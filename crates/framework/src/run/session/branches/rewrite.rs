@@ -100,6 +100,7 @@ impl Session {
         let replaced = std::mem::replace(self, Arc::unwrap_or_clone(other));
         self.names = replaced.names.clone();
         self.focus = replaced.focus.clone();
+        self.set_perspective(replaced.perspective);
         self.comparison = replaced.comparison.clone();
         self.hides_verdicts = replaced.hides_verdicts;
         if let Some(loading) = self.loading.take() {
