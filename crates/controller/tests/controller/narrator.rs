@@ -1006,7 +1006,7 @@ fn outcome_of_a_transfer_that_a_burst_has_replaced_is_marked_as_earlier() {
     );
     page.settle();
     let sentence = page.controller.state.narrator_view().sentence.as_ref().unwrap().text();
-    assert_says(&sentence, &["In an earlier request: Every bank", "commits. Then: Having voted YES"]);
+    assert_says(&sentence, &["In an earlier request: Every bank", "commits. At present: Having voted YES"]);
 }
 
 #[test]

@@ -1,14 +1,16 @@
 //! Compares the view `logs` with the run.
 
 use faultscope_conformance::testing::{
-    DESKTOP, diagram_at, marks_of, node_labels, render_options, session_at, state_of, texts_at, texts_of,
+    DESKTOP, diagram_at, marks_of, node_labels, render_options, session_at, texts_at, texts_of,
     visit_forwards_and_backwards,
 };
 use faultscope_core::NodeId;
 use faultscope_framework::render::diagram::{TextView, render};
 use faultscope_lab::appearance::RenderOptions;
 use faultscope_lab::i18n::Lang;
+use faultscope_protocol::raft::Raft;
 use faultscope_scene::{HitTarget, out_of_view};
+use faultscope_sim::TypedWorld;
 use lab_raft::LAB;
 
 /// n3 wins term 6, and repairs n1, which has a conflicting entry, and n2, which is behind. A round trip takes about 20 ms.
@@ -66,13 +68,13 @@ fn rows_match_the_logs_and_fit_every_screen() {
     ] {
         visit_forwards_and_backwards(&LAB, &format!("raft:{setup};{faults}"), 2_200_000, |session| {
             let text_view = TextView::new(session, render_options(session, DESKTOP));
-            for node in session.world().servers() {
-                let state = state_of(session, node.id);
+            let world: TypedWorld<'_, Raft> = session.world().into();
+            for node in world.servers() {
+                let Some(server) = node.machine().and_then(Raft::as_server) else { continue };
                 for entry in text_view.nodes[&node.id].split("entry ").skip(1) {
                     let Some((index, rest)) = entry.split_once(" is ") else { continue };
-                    let first = state["snapshot_index"].as_u64().unwrap_or(0) as usize + 1;
-                    let stored = &state["log"][index.parse::<usize>().unwrap() - first];
-                    assert!(rest.contains(&format!("from term {} ", stored[0])), "{entry}: {stored}");
+                    let term = server.log.get(index.parse().unwrap()).unwrap().term;
+                    assert!(rest.contains(&format!("from term {term} ")), "{entry}: {term}");
                 }
             }
             for (size, lang) in [((344.0, 320.0), Lang::En), ((390.0, 515.0), Lang::Zh), (DESKTOP, Lang::En)]

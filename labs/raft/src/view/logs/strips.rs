@@ -141,8 +141,8 @@ pub(super) fn draw(logs: &Logs<'_>, grid: &Grid, diagram: &mut Diagram<'_>) {
         if message.outcome != DeliveryOutcome::Arrive || diagram.is_node_hidden(message.from) {
             continue;
         }
-        // In a lesson, the frame of an event does not show its consequences.
-        let has_left = message.sent_us < diagram.now_us() || !diagram.has_focus();
+        // In the frame of the event that sent it, it would cover the leader's entries.
+        let has_left = message.sent_us < diagram.now_us();
         match strip.start(grid).filter(|_| has_left && strip.is_news(logs) && !served.contains(&message.to)) {
             Some(start) => diagram.part("logs", |diagram| {
                 let bounds = strip.draw(logs, grid, diagram, start);
@@ -151,7 +151,7 @@ pub(super) fn draw(logs: &Logs<'_>, grid: &Grid, diagram: &mut Diagram<'_>) {
                 }
                 served.push(message.to);
             }),
-            None if logs.lit_follower.is_some() || served.contains(&message.to) => {
+            None if !has_left || logs.lit_follower.is_some() || served.contains(&message.to) => {
                 diagram.quiet_messages.push(message.id);
             }
             None => {}
