@@ -84,6 +84,9 @@ impl<'a> Logs<'a> {
 pub(super) fn draw(world: World<'_>, history: &RaftHistory, diagram: &mut Diagram<'_>) {
     let logs = Logs::new(world, history, diagram);
     let pinned_index = logs.lit_follower.and_then(|id| logs.next_index(id)).map(|next| next - 1);
+    // Further back, the leader sends its snapshot and compares nothing.
+    let first_kept = logs.leader.map_or(0, |(_, leader)| leader.log.snapshot_index());
+    let pinned_index = pinned_index.filter(|&index| index >= first_kept);
     let grid = Grid::new(world, diagram, logs.last_column(), pinned_index);
     grid.draw_indexes(diagram);
     for node in world.servers() {

@@ -14,6 +14,8 @@ const MAX_NAMED_TOKENS: usize = 18;
 const NUMBERED_DIAMETER: f64 = 30.0;
 /// The radius of the smallest ring that has room for both tokens and servers.
 const MIN_RING_RADIUS: f64 = 80.0;
+/// The radius from which labels are longer and larger.
+const LARGE_RING_RADIUS: f64 = 150.0;
 
 /// Returns the diameter of a named token, or `None` if there are too many, or the ring is too small.
 pub(super) fn diameter(cluster: &Cluster<'_>, geometry: RingGeometry) -> Option<f64> {
@@ -156,31 +158,28 @@ pub(super) fn draw_walk(
     }
     for Stop { turn, copy } in stops {
         let lang = diagram.lang();
-        let (texts, color) = match copy {
-            Some(number) => (vec![fill!(strings::COPY_NUMBER, lang, number)], ColorToken::Accent),
-            None => (
-                [strings::SAME_SERVER_SKIPPED, strings::SKIPPED].map(|it| it.get(lang).to_owned()).into(),
-                ColorToken::InkSoft,
-            ),
-        };
-        for text in texts {
-            if draw_label(diagram, geometry, (turn, diameter / 2.0 + 3.0), &text, color) {
-                break;
+        let (text, color) = match copy {
+            Some(number) => (fill!(strings::COPY_NUMBER, lang, number), ColorToken::Accent),
+            // On a small ring, a long label would reach the next token.
+            None if geometry.radius < LARGE_RING_RADIUS => {
+                (strings::SKIPPED.get(lang).to_owned(), ColorToken::InkSoft)
             }
-        }
+            None => (strings::SAME_SERVER_SKIPPED.get(lang).to_owned(), ColorToken::InkSoft),
+        };
+        draw_label(diagram, geometry, (turn, diameter / 2.0 + 3.0), &text, color);
     }
 }
 
 /// Writes a label beside the ring, preferably outside, near an angle in turns and at least at a distance from the ring's centre
-/// line. Returns whether it fits.
+/// line. It is left out if there is no room.
 fn draw_label(
     diagram: &mut Diagram<'_>,
     geometry: RingGeometry,
     (turn, distance): (f64, f64),
     text: &str,
     color: ColorToken,
-) -> bool {
-    let font = if geometry.radius >= 150.0 { font::TITLE } else { font::CAPTION.bold() };
+) {
+    let font = if geometry.radius >= LARGE_RING_RADIUS { font::TITLE } else { font::CAPTION.bold() };
     let (width, height) = (font.width_of(&diagram.with_custom_names(text, font, geometry.radius)), 15.0);
     let place = |(side, shift): (f64, f64)| {
         let outwards = Point::default().polar(1.0, turn + geometry.turns(shift));
@@ -193,5 +192,4 @@ fn draw_label(
     if let Some(rect) = free {
         diagram.widgets(None).text(rect, text, font.middle(), color);
     }
-    free.is_some()
 }

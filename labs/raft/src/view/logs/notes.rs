@@ -52,8 +52,12 @@ fn write(grid: &Grid, diagram: &mut Diagram<'_>, id: NodeId, text: &str, color: 
         let width = font.width_of(&diagram.with_custom_names(text, font, log.width)) + 1.0;
         let height = 1.16 * f64::from(font.size);
         let at = |x: f64, line: Rect| Rect::new(x, line.center().y - height / 2.0, width, height);
-        let places =
-            [at(end, log), at(log.x + 2.0, above), at(log.x + 2.0, below), at(log.right() - width, below)];
+        let places = [
+            at(end, log),
+            at((end - 10.0 - width).max(log.x + 2.0), above),
+            at(log.x + 2.0, below),
+            at(log.right() - width, below),
+        ];
         let is_free =
             |rect: &Rect| row.inflated(2.0).contains_rect(*rect) && diagram.is_free(rect.inset(0.0, 1.0));
         if let Some(rect) = places.into_iter().find(is_free) {
