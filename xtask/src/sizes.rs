@@ -25,13 +25,13 @@ use crate::{brotli, chunks, html, workspace};
 const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 10] = [
     ("home", HOME_PAGE, &["home"], 200_000),
     ("lab, first render", HOME_PAGE, &["runs", "LAB"], 775_000),
-    ("lab with panels", HOME_PAGE, &["runs", "panels", "LAB"], 960_000),
+    ("lab with panels", HOME_PAGE, &["runs", "panels", "LAB"], 972_000),
     ("puzzle", HOME_PAGE, &["runs", "puzzle", "LAB"], 935_000),
-    ("step by step", HOME_PAGE, &["runs", "panels", "puzzle", "LAB"], 1_070_000),
+    ("step by step", HOME_PAGE, &["runs", "panels", "puzzle", "LAB"], 1_100_000),
     ("playground, first render", HOME_PAGE, &["runs", PLAYGROUND], 882_000),
     ("playground with panels", HOME_PAGE, &["runs", "panels", PLAYGROUND], 1_039_000),
     ("playground with a binary", HOME_PAGE, &["runs", "editor", chunks::BINARY_CHUNK, PLAYGROUND], 1_165_000),
-    ("figure", EMBED_PAGE, &["figure", "embed", "LAB"], 742_000),
+    ("figure", EMBED_PAGE, &["figure", "embed", "LAB"], 759_000),
     ("playground figure", EMBED_PAGE, &["figure", "embed", PLAYGROUND], 819_000),
 ];
 

@@ -87,16 +87,23 @@ pub enum Advice {
     Refusal(String),
 }
 
-/// The functions that tell a story. They are pointers, so that their code loads with the panel that shows the sentence.
+/// The functions that plan a press and tell its story. They are pointers, so that their code loads with the panel that has the
+/// buttons and the sentence.
 #[derive(Debug)]
 pub(crate) struct NarratorCode {
     pub(crate) update: fn(&mut Narrator, &mut NarratedRun, &Session, bool, Lang) -> bool,
     pub(crate) forecast_slice: fn(&mut NarratedRun),
+    pub(crate) prepare_press: fn(&mut NarratedRun, &Script, &Session, usize, Lang) -> bool,
+    pub(crate) press: fn(&mut NarratedRun, &Script, &Session, usize, u64) -> bool,
 }
 
 /// On the web, whatever refers to this must download it.
-pub(crate) static NARRATOR_CODE: NarratorCode =
-    NarratorCode { update: Narrator::update, forecast_slice: NarratedRun::forecast_slice };
+pub(crate) static NARRATOR_CODE: NarratorCode = NarratorCode {
+    update: Narrator::update,
+    forecast_slice: NarratedRun::forecast_slice,
+    prepare_press: NarratedRun::prepare_press,
+    press: NarratedRun::press,
+};
 
 /// The narrator of one lab.
 pub(crate) struct Narrator {

@@ -142,9 +142,17 @@ impl Play {
 
     /// Presses the button at `index` among the lab's controls. A fault also makes the requests that it needs.
     fn press(&mut self, state: &mut SharedState, index: usize) {
+        let Some(code) = state.narrator_code else {
+            return intents::apply(self, state, Intent::Press(index));
+        };
         let script = state.narrator().map(|narrator| narrator.script.clone()).unwrap_or_default();
-        let is_repeated =
-            state.moves.narrated.prepare_press(&script, &state.run.read(), index, state.environment.lang);
+        let is_repeated = (code.prepare_press)(
+            &mut state.moves.narrated,
+            &script,
+            &state.run.read(),
+            index,
+            state.environment.lang,
+        );
         self.make_due_moves(state);
         if is_repeated {
             state.moves.narrated.skip_passage(*FIRST_STOP_US.end());
@@ -152,7 +160,7 @@ impl Play {
         }
         let omission = self.start_missing_traffic(state, &script, index);
         let real_us = state.input_time_us();
-        if !state.moves.narrated.press(&script, &state.run.read(), index, real_us) {
+        if !(code.press)(&mut state.moves.narrated, &script, &state.run.read(), index, real_us) {
             return narration::report_refused_press(state, index);
         }
         self.make_due_moves(state);
