@@ -45,7 +45,7 @@ pub(crate) const BINARY_CHUNK: &str = "binary";
 pub(crate) const EXPERIMENTS_SUFFIX: &str = "_experiments";
 
 /// The UI chunks. Every other chunk is a lab or its experiments.
-const UI_CHUNKS: [&str; 22] = [
+const UI_CHUNKS: [&str; 23] = [
     "home",
     "programmers",
     "progress",
@@ -63,6 +63,7 @@ const UI_CHUNKS: [&str; 22] = [
     "embed",
     "figure",
     "menu",
+    "observer",
     "chart",
     "bench",
     "search",
@@ -74,13 +75,14 @@ const PRELOADED_CHUNKS: [&str; 5] = ["home", "runs", "panels", "embed", "figure"
 
 /// UI chunks that, like the labs, have their own copy of the code that they share with any chunk but `runs`. Each is
 /// needed for some first picture or tap, and a file shared with other chunks would mostly hold code that it does not use.
-const SELF_CONTAINED_CHUNKS: [&str; 11] = [
+const SELF_CONTAINED_CHUNKS: [&str; 12] = [
     "home",
     "programmers",
     "progress",
     "embed",
     "figure",
     "menu",
+    "observer",
     "chart",
     "importer",
     "search",
@@ -255,9 +257,9 @@ fn bundle_name<'a>(fragment: &Fragment, chunk: &'a str) -> &'a str {
         (true, true) => "common",
         (true, false) if is_in_lab => "shared",
         (true, false) if has("figure") || has("embed") => "player",
-        // The menu loads after a figure, and without `runs`.
-        (true, false) if has("menu") && fragment.is_stateful => "player",
-        (true, false) if chunk == "menu" => chunk,
+        // These load after a figure, and without `runs`.
+        (true, false) if (has("menu") || has("observer")) && fragment.is_stateful => "player",
+        (true, false) if matches!(chunk, "menu" | "observer") => chunk,
         (true, false) => "runs",
         _ if is_for_questions
             && (!fragment.is_stateful || fragment.chunks.len() == QUESTION_CHUNKS.len()) =>

@@ -27,11 +27,11 @@ const TRANSFER_BUDGETS: [(&str, &str, &[&str], usize); 10] = [
     ("lab, first render", HOME_PAGE, &["runs", "LAB"], 775_000),
     ("lab with panels", HOME_PAGE, &["runs", "panels", "LAB"], 972_000),
     ("puzzle", HOME_PAGE, &["runs", "puzzle", "LAB"], 935_000),
-    ("step by step", HOME_PAGE, &["runs", "panels", "puzzle", "LAB"], 1_100_000),
+    ("step by step", HOME_PAGE, &["runs", "panels", "puzzle", "LAB"], 1_080_000),
     ("playground, first render", HOME_PAGE, &["runs", PLAYGROUND], 882_000),
     ("playground with panels", HOME_PAGE, &["runs", "panels", PLAYGROUND], 1_039_000),
     ("playground with a binary", HOME_PAGE, &["runs", "editor", chunks::BINARY_CHUNK, PLAYGROUND], 1_165_000),
-    ("figure", EMBED_PAGE, &["figure", "embed", "LAB"], 759_000),
+    ("figure", EMBED_PAGE, &["figure", "embed", "LAB"], 742_000),
     ("playground figure", EMBED_PAGE, &["figure", "embed", PLAYGROUND], 819_000),
 ];
 
@@ -43,6 +43,9 @@ const EMBED_BUDGET_BYTES: usize = 25_000;
 
 /// Budget for what the first tap on a node of a figure downloads, after gzip compression.
 const MENU_BUDGET_BYTES: usize = 21_000;
+
+/// Budget for what a figure downloads to show only one node's knowledge, after gzip compression.
+const OBSERVER_BUDGET_BYTES: usize = 16_000;
 
 /// Budget for a chapter with its first still and the embeds' script, after gzip compression.
 const CHAPTER_BUDGET_BYTES: usize = 50_000;
@@ -115,12 +118,14 @@ pub(crate) fn run() -> Result<()> {
         println!("{name}: {brotli}, {}", format_budget(brotli, budget));
         is_within_budget &= brotli <= budget;
     }
-    ensure!(manifest.contains_key("menu"), "the site has no chunk `menu`");
     let gzip_sizes = rows.iter().map(|(name, sizes)| (name.as_str(), sizes.gzip)).collect();
     let gzip = |needed: &[&str]| transfer_bytes(&BTreeSet::new(), &manifest, needed, &gzip_sizes);
-    let menu = gzip(&["figure", "menu"]) - gzip(&["figure"]);
-    println!("a figure's menu: {menu} of {MENU_BUDGET_BYTES} bytes of gzip");
-    is_within_budget &= menu <= MENU_BUDGET_BYTES;
+    for (chunk, budget) in [("menu", MENU_BUDGET_BYTES), ("observer", OBSERVER_BUDGET_BYTES)] {
+        ensure!(manifest.contains_key(chunk), "the site has no chunk `{chunk}`");
+        let added = gzip(&["figure", chunk]) - gzip(&["figure"]);
+        println!("a figure's {chunk}: {added} of {budget} bytes of gzip");
+        is_within_budget &= added <= budget;
+    }
     let (live, lab) = largest_live_diagram(&dist, &manifest)?;
     println!("the largest live diagram, {lab}: {live} of {LIVE_DIAGRAM_BUDGET_BYTES} bytes of gzip");
     is_within_budget &= live <= LIVE_DIAGRAM_BUDGET_BYTES;

@@ -15,7 +15,7 @@ use crate::activity::{Activity, Constructor};
 use crate::handlers::intents;
 use crate::input::Input;
 use crate::intent::Intent;
-use crate::narrator::{NARRATOR_CODE, NarratorCode};
+use crate::narrator::{NarratorCode, PLAY_NARRATOR};
 use crate::puzzle::STEPS_PARAM;
 use crate::state::SharedState;
 
@@ -90,7 +90,7 @@ impl LoadedActivities {
 
     /// Adds the sentences of *Play*.
     pub fn add_narrator(&mut self) {
-        self.narrator_code = Some(&NARRATOR_CODE);
+        self.narrator_code = Some(&PLAY_NARRATOR);
     }
 
     /// Adds lessons with their exercises.

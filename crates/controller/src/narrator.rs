@@ -87,22 +87,34 @@ pub enum Advice {
     Refusal(String),
 }
 
-/// The functions that plan a press and tell its story. They are pointers, so that their code loads with the panel that has the
-/// buttons and the sentence.
+/// The functions that tell a story. They are pointers, so that their code loads with the panel or figure that shows the sentence.
 #[derive(Debug)]
 pub(crate) struct NarratorCode {
     pub(crate) update: fn(&mut Narrator, &mut NarratedRun, &Session, bool, Lang) -> bool,
     pub(crate) forecast_slice: fn(&mut NarratedRun),
-    pub(crate) prepare_press: fn(&mut NarratedRun, &Script, &Session, usize, Lang) -> bool,
+    /// A figure plans its presses itself, and has none.
+    pub(crate) presses: Option<PressCode>,
+}
+
+/// The functions that plan a press in *Play*.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PressCode {
+    pub(crate) prepare: fn(&mut NarratedRun, &Script, &Session, usize, Lang) -> bool,
     pub(crate) press: fn(&mut NarratedRun, &Script, &Session, usize, u64) -> bool,
 }
 
-/// On the web, whatever refers to this must download it.
-pub(crate) static NARRATOR_CODE: NarratorCode = NarratorCode {
-    update: Narrator::update,
+/// The code of *Play*. On the web, whatever refers to it must download it.
+pub(crate) static PLAY_NARRATOR: NarratorCode = NarratorCode {
+    update: Narrator::update_play,
     forecast_slice: NarratedRun::forecast_slice,
-    prepare_press: NarratedRun::prepare_press,
-    press: NarratedRun::press,
+    presses: Some(PressCode { prepare: NarratedRun::prepare_press, press: NarratedRun::press }),
+};
+
+/// The code of a figure, which has no challenges or suggestions.
+pub(crate) static FIGURE_NARRATOR: NarratorCode = NarratorCode {
+    update: Narrator::update_figure,
+    forecast_slice: NarratedRun::forecast_slice,
+    presses: None,
 };
 
 /// The narrator of one lab.
@@ -156,7 +168,7 @@ impl Narrator {
 
     /// Brings the narration and the view to the session's cursor, and notes the challenges that have been met by then. Returns
     /// whether the view has changed.
-    fn update(
+    fn update_play(
         &mut self,
         narrated: &mut NarratedRun,
         session: &Session,
@@ -189,6 +201,19 @@ impl Narrator {
             view = covered_view(view, observer, session, lang);
         }
 
+        self.show(view)
+    }
+
+    /// Like [`Self::update_play`], but leaves out of the view what only *Play* shows.
+    fn update_figure(&mut self, narrated: &mut NarratedRun, session: &Session, _: bool, lang: Lang) -> bool {
+        narrated.update(&self.script, session, &|_| true, lang);
+        let Telling { sentence, remarks, is_finished, refusal } = narrated.telling().clone();
+        let (advice, traffic) = (refusal.map(Advice::Refusal), self.script.traffic(session));
+        self.show(NarratorView { sentence, remarks, is_finished, advice, traffic, ..NarratorView::default() })
+    }
+
+    /// Replaces the view, and returns whether that has changed it.
+    fn show(&mut self, view: NarratorView) -> bool {
         let has_changed = *self.view != view;
         if has_changed {
             self.view = Rc::new(view);

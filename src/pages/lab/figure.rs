@@ -89,6 +89,7 @@ impl LabPage {
                         aria-label={fill!(strings::CANVAS_LABEL, lang, label)} />
                     <p class="note no-canvas-note">{ strings::CANVAS_UNAVAILABLE.get(lang) }</p>
                     { self.text_view(ctx, &panel) }
+                    { self.view_observer_loader(lang, &on_intent) }
                 </section>
                 { self.view_comparison_diagram(summary.as_ref(), label, lang) }
             </div>

@@ -198,6 +198,7 @@ impl LabPage {
                         { view_switch::exit_button(self.controller.state.layout().view_before_presentation, lang, on_intent) }
                     }
                     { self.text_view(ctx, &panel) }
+                    { self.view_observer_loader(lang, on_intent) }
                 }
                 // The editor panel fills this with its report.
                 if session.traits().has_editor { <div class="diagram-report" /> }

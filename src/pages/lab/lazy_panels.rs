@@ -3,6 +3,7 @@
 use faultscope_catalogue::ChunkLoadError;
 use faultscope_controller::activities::{LoadedActivities, PLAY};
 use faultscope_controller::comparison::ComparisonSummary;
+use faultscope_framework::render::diagram::install_observer_code;
 use faultscope_lab::appearance::ScreenClass;
 use faultscope_lesson::language::sentence::Sentence;
 use wasm_split_helpers::wasm_split;
@@ -64,6 +65,8 @@ static PUZZLE: LazyViews = LazyCode::new(|| Box::pin(load_puzzle_chunk()));
 static SHEETS: LazyViews = LazyCode::new(|| Box::pin(load_sheets_chunk()));
 /// A figure's menu of actions.
 static MENU: LazyViews = LazyCode::new(|| Box::pin(load_menu_chunk()));
+/// The picture of what one node can know.
+static OBSERVER: LazyCode<()> = LazyCode::new(|| Box::pin(load_observer_chunk()));
 
 thread_local! {
     /// The activities whose chunks have loaded.
@@ -89,6 +92,12 @@ fn load_puzzle_chunk() -> Result<&'static dyn Views, ChunkLoadError> {
 #[wasm_split(menu, fallible)]
 fn load_menu_chunk() -> Result<&'static dyn Views, ChunkLoadError> {
     Ok(&FigureMenu)
+}
+
+#[wasm_split(observer, fallible)]
+fn load_observer_chunk() -> Result<(), ChunkLoadError> {
+    install_observer_code();
+    Ok(())
 }
 
 #[wasm_split(sheets, fallible)]
@@ -121,6 +130,16 @@ impl LabPage {
         match views.get() {
             Some(views) => views.render(self, ctx, view, self.panel_props(lang, on_intent)),
             None => html! { <ChunkLoader code={views as &dyn Load} {lang} on_intent={on_intent.clone()} /> },
+        }
+    }
+
+    /// Starts to load the picture of what one node can know, if the run is shown that way.
+    pub(super) fn view_observer_loader(&self, lang: Lang, on_intent: &Callback<Intent>) -> Html {
+        let has_observer = self.controller.state.session().read().perspective().seen_by.is_some();
+        html! {
+            if has_observer && OBSERVER.get().is_none() {
+                <ChunkLoader code={&OBSERVER as &dyn Load} {lang} on_intent={on_intent.clone()} />
+            }
         }
     }
 

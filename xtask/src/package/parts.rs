@@ -36,7 +36,9 @@ pub(super) fn divide(script: &str, paths: &[&str], licenses: &[&str]) -> Result<
     for (chunk, files) in chunks::parse_manifest(script)? {
         let mut files = Vec::from_iter(files.iter().map(|[path, _]| path.as_str()));
         let names = match chunk.as_str() {
-            "embed" | "figure" | "importer" | "menu" | "panels" | "runs" | "zlib" => vec!["player"],
+            "embed" | "figure" | "importer" | "menu" | "observer" | "panels" | "runs" | "zlib" => {
+                vec!["player"]
+            }
             name @ ("chart" | "practice" | "puzzle") => vec![name],
             "worker" => vec!["chart", "puzzle"],
             "editor" | BINARY_CHUNK => vec![PLAYGROUND],

@@ -13,6 +13,7 @@ mod second_run;
 use std::any::Any;
 use std::rc::Rc;
 
+use faultscope_framework::render::diagram::observer_code;
 use faultscope_framework::run::move_log::MoveKind;
 use faultscope_framework::run::playback::TickOutcome;
 use faultscope_framework::run::session::Session;
@@ -29,7 +30,7 @@ use crate::figure::{FigurePress, FigureView};
 use crate::handlers::editing::{self, Edit};
 use crate::handlers::intents;
 use crate::intent::Intent;
-use crate::narrator::{NARRATOR_CODE, Narrator};
+use crate::narrator::{FIGURE_NARRATOR, Narrator};
 use crate::state::SharedState;
 use crate::state::embed::MAX_SEEK_STEPS;
 use crate::strings;
@@ -157,7 +158,7 @@ impl LiveFigure {
     /// Turns an embed into a figure, at rest in its first frame or as a saved state has it.
     pub(crate) fn new(state: &mut SharedState, figure: Rc<Figure>, saved_state: Option<&str>) -> Self {
         state.is_figure = true;
-        state.narrator_code = Some(&NARRATOR_CODE);
+        state.narrator_code = Some(&FIGURE_NARRATOR);
         state.set_narrator(Narrator::with_script(figure.script.clone()));
         let mut live = Self {
             figure,
@@ -297,8 +298,11 @@ fn sentence_of(narrated: &NarratedRun) -> String {
 fn covered_sentence(state: &SharedState) -> Option<String> {
     let session = state.run.read();
     let node = session.perspective().seen_by?;
-    let text = match state.comparison.as_ref().filter(|_| !state.player.is_continuous()) {
-        Some(second) if session.first_differing_input_us(&second.handle.read(), node).is_some() => {
+    let second = state.comparison.as_ref().filter(|_| !state.player.is_continuous());
+    let text = match second.zip(observer_code()) {
+        Some((second, code))
+            if (code.first_differing_input_us)(&session, &second.handle.read(), node).is_some() =>
+        {
             strings::SEEN_BY_DIFFERENT
         }
         Some(_) => strings::SEEN_BY_SAME,

@@ -142,11 +142,11 @@ impl Play {
 
     /// Presses the button at `index` among the lab's controls. A fault also makes the requests that it needs.
     fn press(&mut self, state: &mut SharedState, index: usize) {
-        let Some(code) = state.narrator_code else {
+        let Some(code) = state.narrator_code.and_then(|code| code.presses) else {
             return intents::apply(self, state, Intent::Press(index));
         };
         let script = state.narrator().map(|narrator| narrator.script.clone()).unwrap_or_default();
-        let is_repeated = (code.prepare_press)(
+        let is_repeated = (code.prepare)(
             &mut state.moves.narrated,
             &script,
             &state.run.read(),

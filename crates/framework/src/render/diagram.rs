@@ -52,6 +52,7 @@ use faultscope_scene::{ColorToken, HitTarget, Identity, Layer, Point, Rect, Scen
 use faultscope_sim::SimState;
 pub use legend::{LegendEntry, legend};
 pub use motion::{MOVEMENT_US, Motion, SETTLING_US};
+pub use seen_by::{ObserverCode, install_observer_code, observer_code};
 pub use text_view::TextView;
 
 use self::partitions::PartitionShape;
@@ -166,8 +167,11 @@ pub fn render_with_hotspots(
     let mut diagram = Diagram::new(scene, source, &layout);
     match seen_by.filter(|_| !layout.is_step_by_step && !options.is_dashboard) {
         Some((observer, session)) => {
-            seen_by::draw(&mut diagram, session, observer);
-            draw_selection(&mut diagram);
+            // Until the code has loaded, the picture stays empty.
+            if let Some(code) = observer_code() {
+                (code.draw)(&mut diagram, session, observer);
+                draw_selection(&mut diagram);
+            }
         }
         None => draw_whole_run(&mut diagram, frame, options),
     }

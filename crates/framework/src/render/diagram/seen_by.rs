@@ -3,6 +3,7 @@
 //! A lab's picture sums up the whole run, even in its layout, so nothing of it is used. Lengths are in pixels.
 
 use std::collections::VecDeque;
+use std::sync::OnceLock;
 
 use faultscope_core::NodeId;
 use faultscope_lab::diagram::{Diagram, NodePlacement, Tint, font};
@@ -24,6 +25,27 @@ const GAP: f64 = 8.0;
 const LINK_LENGTH: f64 = 30.0;
 const LINE_HEIGHT: f64 = 20.0;
 const LINE_FONT: TextStyle = TextStyle::sans(14.0);
+
+/// The functions that only a run with an observer needs. On the web, they are in a chunk of their own.
+pub struct ObserverCode {
+    pub(super) draw: fn(&mut Diagram<'_>, &Session, NodeId),
+    /// See [`Session::first_differing_input_us`].
+    pub first_differing_input_us: fn(&Session, &Session, NodeId) -> Option<u64>,
+}
+
+static CODE: ObserverCode =
+    ObserverCode { draw, first_differing_input_us: Session::first_differing_input_us };
+static LOADED_CODE: OnceLock<&ObserverCode> = OnceLock::new();
+
+/// Makes the code available on the web. Whatever calls this must download it.
+pub fn install_observer_code() {
+    LOADED_CODE.get_or_init(|| &CODE);
+}
+
+/// Returns the code, if it has been [installed](install_observer_code). Native builds always have it.
+pub fn observer_code() -> Option<&'static ObserverCode> {
+    if cfg!(target_family = "wasm") { LOADED_CODE.get().copied() } else { Some(&CODE) }
+}
 
 /// What the observer remembers.
 struct Memory {
@@ -72,7 +94,7 @@ struct Line {
 }
 
 /// Draws the picture.
-pub(super) fn draw(diagram: &mut Diagram<'_>, session: &Session, observer: NodeId) {
+fn draw(diagram: &mut Diagram<'_>, session: &Session, observer: NodeId) {
     let Some(node) = session.world().node(observer) else { return };
     let memory = Memory::of(session, node);
     let others = known_nodes(session, observer, &memory, diagram);
