@@ -1315,8 +1315,9 @@ import { hideFromReact } from './fault-scope/hydration.js';
       );
       if (key === 'PageUp') embeds.reverse();
       const next = embeds[embeds.indexOf(previous) + 1];
-      if (next) next.#post('key', { key });
-      return Boolean(next);
+      if (!next || !(#post in next)) return false;
+      next.#post('key', { key });
+      return true;
     }
 
     static #syncAll() {

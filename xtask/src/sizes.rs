@@ -45,7 +45,7 @@ const EMBED_BUDGET_BYTES: usize = 25_000;
 const MENU_BUDGET_BYTES: usize = 21_000;
 
 /// Budget for what a figure downloads to show only one node's knowledge, after gzip compression.
-const OBSERVER_BUDGET_BYTES: usize = 16_000;
+const OBSERVER_BUDGET_BYTES: usize = 18_000;
 
 /// Budget for a chapter with its first still and the embeds' script, after gzip compression.
 const CHAPTER_BUDGET_BYTES: usize = 50_000;

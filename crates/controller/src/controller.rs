@@ -33,6 +33,7 @@ use crate::lesson::LessonState;
 use crate::panel_facts::PanelFacts;
 use crate::puzzle::{PuzzlePanel, PuzzleView};
 use crate::session_handle::SessionHandle;
+use crate::state::lab_code::LAB_CODE;
 use crate::state::lesson::CurrentLesson;
 use crate::state::moves::PendingStart;
 use crate::state::player::AfterLoading;
@@ -65,8 +66,7 @@ impl Controller {
         environment: Environment,
         loaded: LoadedActivities,
     ) -> (Self, Vec<Effect>) {
-        let has_reports = true;
-        let state = SharedState::new(run.clone(), requested_lesson.is_some(), environment, has_reports);
+        let state = SharedState::new(run.clone(), requested_lesson.is_some(), environment, Some(&LAB_CODE));
         let mut controller = Self { loaded, registrations: ACTIVITIES, ..Self::without_activity(state) };
         let effects = controller.open(run, requested_lesson);
         (controller, effects)
@@ -81,8 +81,8 @@ impl Controller {
         environment: Environment,
     ) -> (Self, Vec<Effect>) {
         let requests_lesson = false;
-        let has_reports = false;
-        let state = SharedState::new(run.clone(), requests_lesson, environment, has_reports);
+        let lab_code = None;
+        let state = SharedState::new(run.clone(), requests_lesson, environment, lab_code);
         let mut controller = Self::without_activity(state);
         let mut effects = controller.open(run, None);
         let before = controller.snapshot();

@@ -6,6 +6,7 @@ pub(crate) mod beat_clip;
 mod comparison;
 pub(crate) mod embed;
 mod explanation;
+pub(crate) mod lab_code;
 pub(crate) mod lesson;
 pub(crate) mod linked_view;
 mod links;
@@ -30,6 +31,7 @@ use faultscope_sim::RunSpec;
 use self::beat_clip::BeatClip;
 use self::embed::Clip;
 pub use self::explanation::Explanation;
+use self::lab_code::LabCode;
 use self::lesson::CurrentLesson;
 use self::moves::{LabNarrator, UserMoves};
 use self::player::Player;
@@ -85,8 +87,8 @@ pub struct SharedState {
     pub(crate) panel_facts: PanelFacts,
     pub(crate) notice: Option<Notice>,
     pub(crate) live_region: LiveRegion,
-    /// Whether [`Self::report`] does anything. It does not in a figure, whose sentence takes the place of all reports.
-    has_reports: bool,
+    /// `None` in a figure.
+    lab_code: Option<&'static LabCode>,
     /// The effects of the input being handled.
     pub(crate) effects: Vec<Effect>,
 }
@@ -144,7 +146,7 @@ impl SharedState {
         run: SessionHandle,
         requests_lesson: bool,
         environment: Environment,
-        has_reports: bool,
+        lab_code: Option<&'static LabCode>,
     ) -> Self {
         let view_mode = views::initial_mode(&run.read(), requests_lesson, &environment);
         let clip = environment.is_embedded.then(|| Clip::new(&run.read()));
@@ -171,7 +173,7 @@ impl SharedState {
             panel_facts: PanelFacts::default(),
             notice: None,
             live_region: LiveRegion::default(),
-            has_reports,
+            lab_code,
             effects: Vec::new(),
         }
     }

@@ -136,9 +136,8 @@ impl SharedState {
         session.lab().lesson(id).or_else(|| walkthroughs.find(|source| source.id == id))
     }
 
-    /// Opens the lesson that the link carries or names, or else the one that is `requested` as `ID`, `ID/STEP` or
-    /// `ID/STEP/VIEW`.
-    pub(crate) fn open_requested_lesson(&mut self, requested: Option<&str>) {
+    /// Implements [`Self::open_requested_lesson`].
+    pub(super) fn load_requested_lesson(&mut self, requested: Option<&str>) {
         let lang = self.environment.lang;
         let panels = self.run.read().panels().to_vec();
         let user_lesson = self.run.read().user_lesson().cloned();

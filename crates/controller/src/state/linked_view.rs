@@ -65,7 +65,7 @@ impl SharedState {
             clip: _,
             beat_clip: _,
             is_figure: _,
-            has_reports: _,
+            lab_code: _,
             // These last for one input, or only respond to it.
             resumes_playback: _,
             is_reopening: _,

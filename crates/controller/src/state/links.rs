@@ -42,13 +42,18 @@ impl SharedState {
     /// a puzzle or the opening scenario, if any.
     pub(crate) fn store_lesson_link(&mut self) {
         let view = self.current_view();
-        let link = self.short_lesson_link(&view).or_else(|| self.scenario_link(&view));
-        let link = link.or(self.opening_link(&view));
+        let link = self.short_link(&view);
         self.run.handle.write(|session| {
             session.set_view(view);
             session.set_scenario_link(link);
             session.set_user_lesson(self.lesson.user_text.clone());
         });
+    }
+
+    /// Implements [`Self::short_link`].
+    pub(super) fn find_short_link(&mut self, view: &View) -> Option<String> {
+        let link = self.short_lesson_link(view).or_else(|| self.scenario_link(view));
+        link.or(self.opening_link(view))
     }
 
     /// Returns the run of the open puzzle's position, with what the page shows of its ending.

@@ -22,11 +22,7 @@ pub(crate) enum Report {
 }
 
 impl SharedState {
-    /// Makes a report, unless the page has none.
-    pub(crate) fn report(&mut self, report: Report) {
-        if !self.has_reports {
-            return;
-        }
+    pub(super) fn make_report(&mut self, report: Report) {
         let lang = self.environment.lang;
         match report {
             Report::Step => self.live_region.announce_step(&self.run.read(), lang),
