@@ -11,7 +11,6 @@ use faultscope_lab::i18n::LocalizedString;
 use faultscope_lesson::block::{BlockError, Embed};
 use faultscope_lesson::import::ImportError;
 use faultscope_lesson::narrator::Script;
-use faultscope_practice::setup::LINK_PREFIX;
 
 use crate::components::block_view::mistake_card;
 use crate::components::error_card::LoadFailure;
@@ -61,13 +60,10 @@ async fn open(fragment: &str, url_writer: Rc<UrlWriter>) -> Result<Content, Loca
     }
     let block = catalogue::parse_block(&text).map_err(mistake)?;
     let lab = catalogue::load_lab(block.lab_id()).await.ok().flatten().ok_or_else(not_loaded)?;
-    if let Some(fields) = block.setup_fields() {
-        let link = match saved_state {
-            Some(link) => link.to_owned(),
-            None => format!("{LINK_PREFIX}{}", block.setup_spec(lab).map_err(mistake)?),
-        };
+    if block.is_setup() {
+        let setup = block.open_setup(lab).map_err(mistake)?;
         let render = lazy_practice::load_practice_chunk().await.map_err(|_| not_loaded())?;
-        return Ok(Content::Setup(render, block_fragment(&link, fields)));
+        return Ok(Content::Setup(render, block_fragment(&setup, saved_state)));
     }
     if block.is_experiment() {
         let open = chart::load(lab).await.map_err(|_| not_loaded())?;

@@ -105,7 +105,7 @@ impl Component for PracticePage {
         };
         html! {
             <div class="app practice-page">
-                { header::top_bar(self.lab(), Place::Practice, props) }
+                { header::top_bar(self.lab(), Place::Practice, props, Html::default()) }
                 { props.error_card.clone() }
                 { content }
             </div>

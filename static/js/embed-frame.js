@@ -143,11 +143,21 @@ if (document.documentElement.dataset.embed !== undefined) {
   if (!options.has('managed'))
     new IntersectionObserver((entries) => setVisible(entries.at(-1).isIntersecting)).observe(root);
 
+  let remotePresses = 0;
+  // Presses a figure's buttons in turn, or the one that shows a setup's answer. Returns whether one was left.
+  const pressNextButton = () => {
+    const button = document.querySelectorAll('.figure .direct-controls .btn, .reveal-answer')[remotePresses];
+    if (!(button instanceof HTMLElement)) return false;
+    remotePresses += 1;
+    button.click();
+    return true;
+  };
+
   addEventListener('message', ({ source, data }) => {
     if (source !== parent || parent === window) return;
     if (data?.faultscope === 'visible') setVisible(data.isVisible);
     // The host passes on a key of the presenter's remote, which comes back below if the player has no use for it.
-    if (data?.faultscope === 'key')
+    if (data?.faultscope === 'key' && !(data.key === 'PageDown' && pressNextButton()))
       document.body.dispatchEvent(
         new KeyboardEvent('keydown', { key: String(data.key), bubbles: true, cancelable: true }),
       );
@@ -170,7 +180,7 @@ if (document.documentElement.dataset.embed !== undefined) {
       const lesson = state?.lesson;
       const isUnused = {
         Escape: !document.querySelector('.sheet, .diagram[data-tool]'),
-        PageDown: !lesson || lesson.isPuzzle || state.ended,
+        PageDown: lesson ? lesson.isPuzzle || state.ended : !state?.hasExchange,
         PageUp: !lesson || state.ended || lesson.step === 1,
       }[event.key];
       if (isUnused !== true || !options.has('managed')) return;

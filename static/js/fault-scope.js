@@ -118,7 +118,7 @@ import { hideFromReact } from './fault-scope/hydration.js';
   ];
   // A line that sets up the run, which only the frame can read.
   const SETUP_LINE =
-    /^(variant|set|names|look|leader|show|view|seen-by|do|until|first|second|control|setup|experiment)(\s|$)/m;
+    /^(variant|set|names|look|leader|show|view|seen-by|advance|do|until|first|second|control|setup|experiment)(\s|$)/m;
   // The values that the element understands. The frame explains any other; see `block/attributes.rs`.
   /** @type {Record<string, RegExp>} */
   const CHOICES = {

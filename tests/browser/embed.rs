@@ -17,6 +17,7 @@ checks![
     Once(escape_and_paging_keys_return_to_the_host),
     Once(lesson_block_fits_a_scaled_slide),
     Once(remote_drives_the_lesson_on_a_slide_without_a_click),
+    Once(remote_presses_buttons_before_it_turns_the_slide),
     Once(late_loading_does_not_steal_focus),
     Once(theme_and_language_follow_host_page),
     Once(sandboxed_iframe_plays),
@@ -350,11 +351,9 @@ fn escape_and_paging_keys_return_to_the_host() {
 }
 
 fn remote_drives_the_lesson_on_a_slide_without_a_click() {
-    let deck = "<div class=reveal><div class=slides style='height: 500px'><section>
-        <pre class=faultscope>lab raft\nview logs\nstep\n  text: A\nstep\n  text: B</pre></section></div></div>
-        <script>var turned = []; document.addEventListener('keydown', ({ key }) => turned.push(key))</script>";
+    let deck = deck_with("lab raft\nview logs\nstep\n  text: A\nstep\n  text: B");
     let fixture = EmbedFixture::new();
-    let mut page = fixture.open_with_script_attributes("", deck, View::DESKTOP);
+    let mut page = fixture.open_with_script_attributes("", &deck, View::DESKTOP);
     page.wait_for("(window.player = document.querySelector('fault-scope'))?.lessonStep === 1");
     for reached in ["player.lessonStep === 2", "player.ended"] {
         page.wait_for("player.paused");
@@ -365,6 +364,36 @@ fn remote_drives_the_lesson_on_a_slide_without_a_click() {
     page.key("PageDown");
     page.wait_for("turned.includes('PageDown')");
     page.finish();
+}
+
+fn remote_presses_buttons_before_it_turns_the_slide() {
+    let fixture = EmbedFixture::new();
+    let body = "inside('fault-scope')?.body?.textContent";
+    for (block, ready, pressed) in [
+        ("lab raft\nseen-by n2\ncontrol reveal", "Show what happened", "Show what n2 sees"),
+        ("lab raft\nnames S1, S2\nset logs 1 2, 1\nsetup none\nhide answer", "Show the answer", "can win"),
+    ] {
+        let mut page = fixture.open_with_script_attributes("", &deck_with(block), View::DESKTOP);
+        page.wait_for(&format!(
+            "document.querySelector('fault-scope')?.paused && {body}.includes('{ready}')"
+        ));
+        assert_eq!(page.eval(&format!("{body}.includes('{pressed}')")), json!(false));
+        page.key("PageDown");
+        page.wait_for(&format!("{body}.includes('{pressed}')"));
+        assert_eq!(page.eval("turned"), json!([]));
+        page.key("PageDown");
+        page.wait_for("turned.includes('PageDown')");
+        page.finish();
+    }
+}
+
+/// Returns a slide with a block, in a deck that records the keys that reach it.
+fn deck_with(block: &str) -> String {
+    format!(
+        "<div class=reveal><div class=slides style='height: 500px'><section>
+        <pre class=faultscope>{block}</pre></section></div></div>
+        <script>var turned = []; document.addEventListener('keydown', ({{ key }}) => turned.push(key))</script>"
+    )
 }
 
 fn lesson_block_fits_a_scaled_slide() {

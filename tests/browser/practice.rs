@@ -13,6 +13,7 @@ checks![
     Once(practice_loads_on_demand_and_keeps_the_run),
     Once(ring_server_is_dragged_and_tapped),
     Once(setup_is_typed_tapped_and_played),
+    Once(setup_fills_the_projector_view),
     Once(answered_question_opens_as_a_setup_by_keyboard),
     Once(embedded_lesson_starts_from_a_setup),
     Once(embed_asks_questions_and_takes_commands)
@@ -77,6 +78,23 @@ fn ring_server_is_dragged_and_tapped() {
     assert_eq!(page.eval("document.querySelector('[name=chord]').value"), "");
     page.click(".draggable");
     page.wait_for("document.querySelector('#question-prompt').textContent.includes('are n3, n3 and n3')");
+    page.finish();
+}
+
+fn setup_fills_the_projector_view() {
+    let mut page = Page::open("#setup:raft", View::DESKTOP);
+    wait_for_element(&mut page, ".setup-target");
+    page.click(".toolbar-menu summary");
+    page.click(".presentation-btn");
+    page.wait_for(
+        "!document.querySelector('[name=logs]').checkVisibility() && !document.querySelector('.top-bar')",
+    );
+    page.wait_for(
+        "(([area, picture]) => Math.min(area.width - picture.width, area.height - picture.height) ** 2 < 4)(
+            ['.figure-area', '.figure-picture'].map(it => document.querySelector(it).getBoundingClientRect()))",
+    );
+    page.key("Escape");
+    page.wait_for("document.querySelector('[name=logs]').checkVisibility()");
     page.finish();
 }
 

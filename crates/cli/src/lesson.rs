@@ -94,7 +94,7 @@ fn print_content(
         BlockContent::Lesson { name, source } => return print_lesson(name, source, lang, out),
         BlockContent::Run(link) => ("run", "#", link.clone()),
         BlockContent::Figure(figure) => ("run", "#", figure.start.link()),
-        BlockContent::Setup(_, spec) => ("setup", "#setup:", spec.to_string()),
+        BlockContent::Setup(_, setup) => ("setup", "#setup:", setup.link.clone()),
         BlockContent::Experiment(plan) => ("experiment", "experiment ", plan.experiment.id.to_owned()),
     };
     if args.json {

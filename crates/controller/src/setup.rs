@@ -17,8 +17,9 @@ use faultscope_framework::run::names::{parse_spec, resolve_arguments};
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::{Lang, unknown_name_message};
 use faultscope_lab::open_error::OpenError;
+use faultscope_lesson::block::SetupBlock;
 use faultscope_practice::setup::{
-    Edit, Editor, Field, LINK_PREFIX, Panel, Setup, SetupResult, finish, words,
+    Drawing, Edit, Editor, Field, LINK_PREFIX, Panel, Setup, SetupResult, finish, words,
 };
 use faultscope_practice::{Text, text};
 use faultscope_sim::RunSpec;
@@ -32,9 +33,14 @@ use crate::strings;
 /// What a `setup` line names in order to show no field.
 const NO_FIELDS: &str = "none";
 
-/// Returns the fragment that opens a `setup` block at an editor's link. A space, which no link has, precedes the keys of its fields.
-pub fn block_fragment(link: &str, fields: &str) -> String {
-    format!("{link} {fields}")
+/// What ends the fragment of a block that hides its answer.
+const HIDDEN_ANSWER_SUFFIX: &str = " ?";
+
+/// Returns the fragment that opens a `setup` block, as its author wrote it or at the address of a reader's `saved_state`. A
+/// space, which no link has, precedes the keys of its fields.
+pub fn block_fragment(block: &SetupBlock, saved_state: Option<&str>) -> String {
+    let link = saved_state.map_or_else(|| format!("{LINK_PREFIX}{}", block.link), str::to_owned);
+    format!("{link} {}{}", block.fields, if block.hides_answer { HIDDEN_ANSWER_SUFFIX } else { "" })
 }
 
 /// Returns the id of the lab in a setup's fragment, given without its `#`.
@@ -70,6 +76,8 @@ pub struct SetupForm {
     pub panel: Panel,
     /// Why the latest tap was refused, if it was.
     pub refusal: Option<Text>,
+    /// Whether a block shows only the case, until the reader asks for the answer.
+    pub is_answer_hidden: bool,
     drafts: Vec<Draft>,
     /// The setup's own [mistake](Setup::mistake).
     mistake: Option<(&'static str, Text)>,
@@ -88,7 +96,9 @@ impl SetupForm {
     /// # Errors
     /// Returns a message if it names no editor, or its run spec or one of its entries is invalid.
     pub fn open(lab: &'static Lab, fragment: &str) -> Result<Self, Text> {
-        // The fragment is `setup:LINK[/EDITOR][&ENTRY…][ FIELDS]`, and only a block has the last part.
+        // The fragment is `setup:LINK[/EDITOR][&ENTRY…][ FIELDS][ ?]`, and only a block has the last two parts.
+        let is_answer_hidden = fragment.ends_with(HIDDEN_ANSWER_SUFFIX);
+        let fragment = fragment.strip_suffix(HIDDEN_ANSWER_SUFFIX).unwrap_or(fragment);
         let (fragment, block_fields) = match fragment.split_once(' ') {
             Some((fragment, fields)) => (fragment, Some(fields)),
             None => (fragment, None),
@@ -108,6 +118,7 @@ impl SetupForm {
             unused: UnusedParts::find(lab, editor, &spec, &*setup),
             setup,
             refusal: None,
+            is_answer_hidden,
             drafts: Vec::new(),
             block_keys: None,
             trail: Trail::new(start),
@@ -143,6 +154,15 @@ impl SetupForm {
     /// Returns whether the form is that of a block rather than the full page.
     pub const fn is_block(&self) -> bool {
         self.block_keys.is_some()
+    }
+
+    /// Draws the case at least `width` pixels wide, with its answer unless that is hidden.
+    pub fn draw(&self, lang: Lang, width: f64) -> Drawing {
+        if self.is_answer_hidden {
+            self.setup.draw_question(lang, width)
+        } else {
+            self.setup.draw(lang, width)
+        }
     }
 
     /// Returns the fields to show.
@@ -215,7 +235,7 @@ impl SetupForm {
 
     /// Returns the sentences that stand beside the answer. They are [outdated](Self::is_outdated) whenever the answer is.
     pub fn remarks(&self) -> Vec<Text> {
-        let mut remarks = self.setup.remarks();
+        let mut remarks = if self.is_answer_hidden { Vec::new() } else { self.setup.remarks() };
         remarks.extend(self.unused.remarks(self.lab));
         remarks.extend(self.reading_remarks());
         remarks

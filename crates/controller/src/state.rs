@@ -5,6 +5,7 @@
 pub(crate) mod beat_clip;
 mod comparison;
 pub(crate) mod embed;
+mod exchange;
 mod explanation;
 pub(crate) mod lab_code;
 pub(crate) mod lesson;

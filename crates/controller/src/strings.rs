@@ -81,6 +81,7 @@ pub mod shared {
         SEARCH,
         SEED,
         SEEN_AT,
+        SHOW_EVERYTHING,
         TRIALS,
         VIOLATED_AT,
         VIOLATION_STOP

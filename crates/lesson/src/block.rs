@@ -25,6 +25,7 @@ mod lines;
 mod nodes;
 mod parts;
 mod run;
+mod setup;
 mod writer;
 
 use faultscope_core::NodeId;
@@ -47,11 +48,15 @@ pub use self::figure::{Figure, ShownControl};
 pub use self::kind::BlockKind;
 pub use self::lines::{Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, RUN_ATTRIBUTES};
 pub use self::run::{SEED_KEY, listed_servers, role_name};
+pub use self::setup::SetupBlock;
 pub use self::writer::write_figure;
 use crate::language::moves::{Actor, Instruction, InstructionContext, Scope, has_effect};
 use crate::language::perspective::{self, PerspectiveLine};
 use crate::narrator::{Script, Story, plan};
 use crate::{LessonErrorKind, MAX_UNTIL_STEPS, strings};
+
+/// The value of an `advance` line, and the fact of a clip's [view](Session::view) that records it.
+pub const BY_EXCHANGE: &str = "exchange";
 
 /// What a block shows.
 pub enum Embed {
@@ -78,6 +83,7 @@ impl Block<'_> {
             compare(&mut session, ComparisonSpec::Variant(second.id.to_owned()), line)?;
         }
         if !self.is_figure() {
+            self.choose_advance(&mut session)?;
             session.set_user_lesson(self.lesson_text(&session.spec_without_cursor()).map(Into::into));
             return Ok(Embed::Run(Box::new(session)));
         }
@@ -104,6 +110,16 @@ impl Block<'_> {
             let (keyword, value) = (line.keyword.to_owned(), line.value.to_owned());
             PerspectiveLine { number: line.number, keyword, value }.apply(session)?;
         }
+        Ok(())
+    }
+
+    /// Applies a clip's `advance` line.
+    fn choose_advance(&self, session: &mut Session) -> Result<(), BlockError> {
+        let Some(line) = self.line("advance") else { return Ok(()) };
+        if line.value != BY_EXCHANGE {
+            return Err(line.refusal(strings::BLOCK_ADVANCE, ""));
+        }
+        session.set_view(View::parse([BY_EXCHANGE]));
         Ok(())
     }
 

@@ -14,11 +14,10 @@ use faultscope_lab::cli_tool::unknown_name_message;
 use faultscope_lab::i18n::Lang;
 use faultscope_lesson::block::{
     Block, BlockError, BlockKind, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, Embed, ExperimentPlan, Figure,
-    RUN_ATTRIBUTES, check_attributes, exercise_step,
+    RUN_ATTRIBUTES, SetupBlock, check_attributes, exercise_step,
 };
 use faultscope_lesson::{Lesson, LessonClip, import, puzzle};
 use faultscope_practice::PracticeLink;
-use faultscope_sim::RunSpec;
 
 use crate::attributes::{check_practice_link, check_value, split_attribute};
 use crate::fences::blocks;
@@ -39,8 +38,8 @@ pub enum BlockContent {
         /// The lesson's text.
         source: String,
     },
-    /// A lab, and the run spec that its editor opens.
-    Setup(&'static Lab, Box<RunSpec>),
+    /// A lab, and what its editor opens.
+    Setup(&'static Lab, SetupBlock),
     /// An experiment's chart.
     Experiment(ExperimentPlan),
 }
@@ -229,8 +228,8 @@ fn without_lines(text: &str, keys: &[&str]) -> String {
 fn read_lines(file: &str, source: &str) -> Result<BlockContent, Box<dyn std::error::Error>> {
     let block = catalogue::parse_block(source)?;
     let lab = catalogue::lab(block.lab_id()).ok_or_else(|| catalogue::unknown_lab_error(block.lab_id()))?;
-    if block.setup_fields().is_some() {
-        return Ok(BlockContent::Setup(lab, Box::new(block.setup_spec(lab)?)));
+    if block.is_setup() {
+        return Ok(BlockContent::Setup(lab, block.open_setup(lab)?));
     }
     if block.is_experiment() {
         return Ok(BlockContent::Experiment(block.experiment_plan(catalogue::experiments_of(lab.id))?));

@@ -75,8 +75,8 @@ impl PlayedBlock {
                     block.attribute("exercise").is_none().then(|| (sizes.map(draw), player.narration(lang)));
                 BlockEnding { runs: Vec::from_iter(end), names: node_names(&session, lang) }
             }
-            (BlockContent::Setup(lab, spec), _) => {
-                let drawings = block.draw_setup(lab, spec, lang, sizes.map(|(width, _)| width))?;
+            (BlockContent::Setup(lab, setup), _) => {
+                let drawings = block.draw_setup(lab, setup, lang, sizes.map(|(width, _)| width))?;
                 let servers = drawings.into_iter().flat_map(|it| it.targets).filter_map(|it| it.server);
                 BlockEnding { runs: Vec::new(), names: servers.map(|(name, id)| (id, name)).collect() }
             }

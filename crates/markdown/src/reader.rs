@@ -4,7 +4,7 @@ mod experiment;
 mod figure;
 mod lesson;
 mod marks;
-mod setup;
+pub(crate) mod setup;
 mod subject;
 
 use std::rc::Rc;
@@ -65,9 +65,7 @@ fn open(block: &FencedBlock) -> Result<Box<dyn Subject>, String> {
     Ok(match &block.content {
         BlockContent::Figure(figure) => Box::new(FigurePage::new(figure.clone())?),
         BlockContent::Lesson { source, .. } => Box::new(LessonPage::new(block, source)?),
-        BlockContent::Setup(lab, spec) => {
-            Box::new(setup::open(lab, spec, block.attribute("setup").unwrap_or_default())?)
-        }
+        BlockContent::Setup(lab, setup) => Box::new(setup::open(lab, setup)?),
         BlockContent::Experiment(plan) => Box::new(ChartPage::new(plan.clone())?),
         BlockContent::Run(_) => {
             return Err("a clip has no checks; write it as a lesson with “assert” lines".to_owned());

@@ -7,17 +7,16 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::Lab;
 use faultscope_lab::appearance::{FigurePhase, RenderOptions, ScreenClass};
 use faultscope_lab::i18n::Lang;
-use faultscope_lesson::block::ExperimentPlan;
-use faultscope_lesson::block::parse_time_us;
+use faultscope_lesson::block::{ExperimentPlan, SetupBlock, parse_time_us};
 use faultscope_lesson::puzzle::is_puzzle;
 use faultscope_lesson::{Lesson, LessonError, Player};
 use faultscope_practice::PracticeLink;
-use faultscope_practice::setup::{Drawing, finish};
+use faultscope_practice::setup::Drawing;
 use faultscope_scene::Scene;
-use faultscope_sim::RunSpec;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 
 use crate::block::{BlockContent, FencedBlock};
+use crate::reader::setup;
 
 /// The most steps that are simulated to reach a clip's start, as in an embed.
 const MAX_START_STEPS: u64 = 200_000;
@@ -79,8 +78,8 @@ impl FencedBlock {
                     with_text_view(scene, &session, options)
                 })
             }
-            BlockContent::Setup(lab, spec) => {
-                let drawings = self.draw_setup(lab, spec, lang, widths)?;
+            BlockContent::Setup(lab, block) => {
+                let drawings = self.draw_setup(lab, block, lang, widths)?;
                 drawings.map(|drawing| with_description(drawing.scene, &drawing.description.join("\n")))
             }
             BlockContent::Experiment(plan) => {
@@ -90,21 +89,16 @@ impl FencedBlock {
         })
     }
 
-    /// Draws a setup's answer at each width, in pixels.
+    /// Draws a setup at each width, in pixels.
     pub(crate) fn draw_setup<const N: usize>(
         &self,
         lab: &'static Lab,
-        spec: &RunSpec,
+        block: &SetupBlock,
         lang: Lang,
         widths: [f64; N],
     ) -> Result<[Drawing; N], String> {
-        let editor = catalogue::editors(lab.id)
-            .first()
-            .ok_or_else(|| self.error_at("setup", &"the lab has no setup"))?;
-        let setup = (editor.open)(lab, spec)
-            .and_then(finish)
-            .map_err(|what| self.error_at("setup", &what.get(Lang::En)))?;
-        Ok(widths.map(|width| setup.draw(lang, width)))
+        let form = setup::open(lab, block).map_err(|what| self.error_at("setup", &what))?;
+        Ok(widths.map(|width| form.draw(lang, width)))
     }
 
     /// Opens a run at the start of its clip.

@@ -17,7 +17,7 @@ use faultscope_lab::config_builder::{self, ResolvedSpec};
 use faultscope_lab::i18n::{Lang, LocalizedText};
 use faultscope_lab::open_error::OpenError;
 pub use faultscope_lab::spec_names::{name_in, set_node_names};
-use faultscope_scene::{Point, Rect, Scene};
+use faultscope_scene::{ColorToken, HitTarget, Layer, Point, Rect, Scene, Style, TextStyle};
 use faultscope_sim::RunSpec;
 
 use crate::text::Localize;
@@ -118,6 +118,11 @@ pub trait Setup {
 
     /// Draws the case at least `width` pixels wide, and as high as it needs. `width` is at least 320.
     fn draw(&self, lang: Lang, width: f64) -> Drawing;
+
+    /// Draws the case without its answer. By default, the whole picture counts as the answer.
+    fn draw_question(&self, lang: Lang, width: f64) -> Drawing {
+        self.draw(lang, width).covered()
+    }
 
     /// Returns the case after a change.
     ///
@@ -252,6 +257,22 @@ pub struct Drawing {
     pub description: Vec<String>,
     /// The parts that can be tapped, in the order of the Tab key. Later ones lie above earlier ones.
     pub targets: Vec<Target>,
+}
+
+impl Drawing {
+    /// Returns a picture of the same size that has only a question mark.
+    #[must_use]
+    pub fn covered(self) -> Self {
+        let mut scene = Scene::new(self.scene.width, self.scene.height, "?");
+        let center = scene.viewport().center();
+        scene.pen(Layer::Labels, HitTarget::None).text(
+            center,
+            "?",
+            TextStyle::sans(48.0).middle(),
+            Style::fill(ColorToken::InkSoft),
+        );
+        Self { scene, description: Vec::new(), targets: Vec::new() }
+    }
 }
 
 /// A part of a [`Drawing`] that can be tapped.

@@ -168,11 +168,16 @@ fn activity_switch(switch: ActivitySwitch, panel: &PanelProps) -> Html {
     }
 }
 
-/// Renders a switch for each drawing that the lab offers besides its usual one.
+/// Renders a switch for each drawing that the lab offers besides its usual one, or the button that ends a node's own view.
 fn view_switches(panel: &PanelProps) -> Html {
     let session = panel.handle.read();
+    if session.perspective().seen_by.is_some() {
+        let whole = Perspective { seen_by: None, ..session.perspective() };
+        let onclick = panel.on_intent.reform(move |_: MouseEvent| Intent::Perspective(whole));
+        return html! { <button type="button" class="btn show-everything" {onclick}>{ strings::SHOW_EVERYTHING.get(panel.lang) }</button> };
+    }
     let switch = |view: &AlternativeView| {
-        let is_shown = session.perspective() == Perspective { view: Some(view.id), seen_by: None };
+        let is_shown = session.perspective().view == Some(view.id);
         let chosen = Perspective { view: (!is_shown).then_some(view.id), seen_by: None };
         let onchange = panel.on_intent.reform(move |_: Event| Intent::Perspective(chosen));
         html! {

@@ -9,14 +9,19 @@ use crate::components::panels::copy_field::{CopyField, copy_to_clipboard};
 use crate::page_context::PageProps;
 use crate::prelude::*;
 
-/// Renders the header for a place of a lab, or for a link that names no lab.
-pub(super) fn top_bar(lab: Option<&'static LabSummary>, place: Place, props: &PageProps) -> Html {
+/// Renders the header for a place of a lab, or for a link that names no lab. Its last menu begins with `items`.
+pub(super) fn top_bar(
+    lab: Option<&'static LabSummary>,
+    place: Place,
+    props: &PageProps,
+    items: Html,
+) -> Html {
     let (title, links) = match lab {
         Some(lab) => (lab.title, place_links(lab.id, Some(place), props.lang)),
         None => (places::TOPICS, Html::default()),
     };
     let topic = Topic { lab: lab.map(|lab| lab.id), title, place, place_title: place.title(), links };
-    header(Some(topic), Html::default(), props.lang, props.theme, &props.on_intent)
+    header(Some(topic), items, props.lang, props.theme, &props.on_intent)
 }
 
 /// Properties of [`QuestionLink`].

@@ -1,32 +1,31 @@
 //! The page of *Your case*. It shares the layout and the chunk of *Practice*.
 
+mod picture;
+
 use faultscope_catalogue as catalogue;
 use faultscope_catalogue::places::Place;
 use faultscope_controller::setup::{Address, SetupForm, lab_id};
+use faultscope_controller::shortcuts::Shortcut;
 use faultscope_controller::url::{self, HistoryEntry, Route};
 use faultscope_practice::Text;
-use faultscope_practice::setup::{DRAGGABLE, Drawing, Edit, Field, FieldKind, LINK_PREFIX, Target};
-use faultscope_scene::{Point, Rect, SvgOptions, svg};
+use faultscope_practice::setup::{Edit, Field, FieldKind, LINK_PREFIX};
+use faultscope_scene::Point;
+use gloo::events::EventListener;
 use gloo::timers::callback::Timeout;
+use wasm_bindgen::JsCast;
 use web_sys::HtmlSelectElement;
 
+use self::picture::{Fit, SetupPicture};
 use super::header;
 use super::loading::{self, Unopened};
 use crate::components::block_view::{BlockView, mistake_card};
 use crate::components::error_card::LoadFailure;
 use crate::components::question::adopt_styles;
-use crate::components::question::figure::{Positioned, use_available_size};
 use crate::page_context::PageProps;
 use crate::platform::{lab_views, panic_screen};
 use crate::prelude::*;
+use crate::shortcuts;
 use crate::state::preferences::media_matches;
-
-/// The narrowest and the widest layout of a picture, in pixels.
-const WIDTHS_PX: (f64, f64) = (320.0, 1_000.0);
-/// The distance from which a press is a drag, in pixels.
-const DRAG_PX: f64 = 8.0;
-/// The room that is left for a scroll bar beside the picture, in pixels.
-const SCROLL_BAR_PX: f64 = 16.0;
 
 /// A message to [`SetupPage`].
 pub(crate) enum Msg {
@@ -35,6 +34,11 @@ pub(crate) enum Msg {
     LoadFailed(LoadFailure),
     Enter(Edit),
     Tap(Edit),
+    /// A request to show a block's hidden answer.
+    Reveal,
+    /// A request to enter or leave the projector view.
+    ToggleProjector,
+    Shortcut(Shortcut),
     /// A request to work on the pending answer.
     Resume,
     /// The URL has been updated to this address.
@@ -54,7 +58,10 @@ pub(crate) struct SetupPage {
     needs_address: bool,
     /// Whether the URL holds less than the form.
     is_address_partial: bool,
+    /// Whether only the answer and the picture are shown, both enlarged.
+    is_projected: bool,
     timer: Option<Timeout>,
+    _keys: EventListener,
 }
 
 impl SetupPage {
@@ -87,18 +94,26 @@ impl Component for SetupPage {
     fn create(ctx: &Context<Self>) -> Self {
         adopt_styles();
         panic_screen::set_run_spec(&ctx.props().fragment);
+        let link = ctx.link().clone();
+        let keys = EventListener::new(&gloo::utils::window(), "keydown", move |event| {
+            if let Some(shortcut) = event.dyn_ref().and_then(shortcuts::from_event) {
+                link.send_message(Msg::Shortcut(shortcut));
+            }
+        });
         Self {
             content: load(ctx),
             route: route::current(),
             is_new: true,
             needs_address: true,
             is_address_partial: false,
+            is_projected: false,
             timer: None,
+            _keys: keys,
         }
     }
 
     fn update(&mut self, ctx: &Context<Self>, msg: Msg) -> bool {
-        self.needs_address |= !matches!(msg, Msg::Addressed(_));
+        self.needs_address |= !matches!(msg, Msg::Addressed(_) | Msg::Shortcut(_));
         match (msg, &self.content) {
             (Msg::Addressed(address), _) => {
                 self.route = Route::Run(address.fragment);
@@ -109,6 +124,11 @@ impl Component for SetupPage {
             (Msg::LoadFailed(failure), _) => self.content = Err(Unopened::LoadFailed(failure)),
             (Msg::Enter(edit), Ok(form)) => form.borrow_mut().enter(edit),
             (Msg::Tap(edit), Ok(form)) => form.borrow_mut().tap(&edit),
+            (Msg::Reveal, Ok(form)) => form.borrow_mut().is_answer_hidden = false,
+            (Msg::ToggleProjector | Msg::Shortcut(Shortcut::Presentation), Ok(_)) => {
+                self.is_projected = !self.is_projected;
+            }
+            (Msg::Shortcut(Shortcut::Escape), _) if self.is_projected => self.is_projected = false,
             (Msg::Resume, Ok(form)) => {
                 let is_complete = form.borrow_mut().resume();
                 self.schedule(ctx);
@@ -151,13 +171,20 @@ impl Component for SetupPage {
             Err(Unopened::Invalid(message)) if host::is_embedded() => {
                 return mistake_card(message.get(lang), lang);
             }
-            Ok(form) => view_form(ctx, form, self.is_address_partial),
+            Ok(form) => view_form(ctx, form, self),
             Err(reason) => reason.view(lang, &ctx.link().callback(|()| Msg::Reopen), &error_card),
         };
         let lab = catalogue::LAB_SUMMARIES.iter().find(|lab| Some(lab.id) == id);
+        let onclick = ctx.link().callback(|_: MouseEvent| Msg::ToggleProjector);
         html! {
-            <div class="app practice-page">
-                { header::top_bar(lab, Place::Case, props) }
+            <div class={classes!("app", "practice-page", self.is_projected.then_some("projected"))}>
+                if self.is_projected {
+                    <button type="button" class="exit-projector" {onclick}>{ strings::EXIT_PRESENTATION.get(lang) }</button>
+                } else {
+                    { header::top_bar(lab, Place::Case, props, html! {
+                        <button type="button" class="presentation-btn" {onclick}>{ strings::PRESENTATION.get(lang) }</button>
+                    }) }
+                }
                 { props.error_card.clone() }
                 { content }
             </div>
@@ -206,11 +233,11 @@ fn load(ctx: &Context<SetupPage>) -> Content {
     Ok(Rc::new(RefCell::new(form)))
 }
 
-fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>, is_address_partial: bool) -> Html {
+fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>, page: &SetupPage) -> Html {
     let form = shared.borrow();
     let lang = ctx.props().lang;
     let on_enter = ctx.link().callback(Msg::Enter);
-    let draw = callback!([shared], move |width: f64| shared.borrow().setup.draw(lang, width));
+    let draw = callback!([shared], move |width: f64| shared.borrow().draw(lang, width));
     let drag = callback!([shared], move |(target, to, width): (Edit, Point, f64)| shared
         .borrow()
         .setup
@@ -242,6 +269,7 @@ fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>, is_addre
         let help = field.notation()?.help.get(lang);
         Some(html! { <><dt>{ field.label.get(lang) }</dt><dd>{ help }</dd></> })
     };
+    let fit = if page.is_projected { Fit::Fill } else { Fit::Scroll };
     let is_folded = |field: &Field| form.setup.folded_keys().contains(&field.key);
     let fields = |are_folded: bool| {
         let fields = form.fields().filter(|field| is_folded(field) == are_folded);
@@ -253,10 +281,10 @@ fn view_form(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>, is_addre
                 if editors.len() > 1 { <div class="setup-editors">{ for tabs }</div> }
                 <h2 id="question-prompt" aria-live="polite">{ form.heading(lang) }</h2>
                 <p class="setup-remarks" aria-live="polite">
-                    if is_address_partial { <b>{ strings::SETUP_NOT_IN_ADDRESS.get(lang) }{ " " }</b> }
+                    if page.is_address_partial { <b>{ strings::SETUP_NOT_IN_ADDRESS.get(lang) }{ " " }</b> }
                     { remarks(&form, lang) }
                 </p>
-                <div class="question-figure"><SetupPicture key={form.editor.id} {draw} {drag} {lang} on_tap={ctx.link().callback(Msg::Tap)} /></div>
+                <div class="question-figure"><SetupPicture key={form.editor.id} {draw} {drag} {lang} {fit} on_tap={ctx.link().callback(Msg::Tap)} /></div>
                 <div class="setup-fields">
                     { fields(false) }
                     if form.fields().any(is_folded) {
@@ -298,16 +326,22 @@ fn view_block(ctx: &Context<SetupPage>, shared: &Rc<RefCell<SetupForm>>) -> Html
     let form = shared.borrow();
     let lang = ctx.props().lang;
     let on_enter = ctx.link().callback(Msg::Enter);
-    let draw = callback!([shared], move |width: f64| shared.borrow().setup.draw(lang, width));
+    let draw = callback!([shared], move |width: f64| shared.borrow().draw(lang, width));
     let drag = callback!([shared], move |(target, to, width): (Edit, Point, f64)| shared
         .borrow()
         .setup
         .drag(&target, to, lang, width));
     html! {
         <BlockView class={classes!(form.is_outdated().then_some("outdated"))} label={form.editor.title.get(lang)} link={form.link()} is_changed={form.is_changed()} {lang}>
-            <SetupPicture {draw} {drag} {lang} on_tap={ctx.link().callback(Msg::Tap)} shrinks=true />
+            <SetupPicture {draw} {drag} {lang} on_tap={ctx.link().callback(Msg::Tap)} fit={Fit::Shrink} />
             <div class="block-sentence" aria-live="polite">
-                <p>{ form.heading(lang) }</p>
+                if form.is_answer_hidden && !form.is_outdated() {
+                    <button type="button" class="btn primary reveal-answer" onclick={ctx.link().callback(|_| Msg::Reveal)}>
+                        { strings::SETUP_REVEAL.get(lang) }
+                    </button>
+                } else {
+                    <p>{ form.heading(lang) }</p>
+                }
                 <p class="setup-remarks">{ remarks(&form, lang) }</p>
                 <p class="bad">{ for form.refusal.iter().map(|it| it.get(lang)) }</p>
             </div>
@@ -372,117 +406,5 @@ fn Menu(props: &MenuProps) -> Html {
     html! {
         <select class="field" ref={node} name={props.name} onchange={props.onchange.clone()}
             aria-invalid={props.is_invalid.clone()} aria-describedby={props.error_id.clone()}>{ props.children.clone() }</select>
-    }
-}
-
-#[derive(PartialEq, Properties)]
-struct PictureProps {
-    /// Draws the setup at a width in pixels.
-    draw: Callback<f64, Drawing>,
-    /// Returns what releasing a target at a point would do, at that width.
-    drag: Callback<(Edit, Point, f64), Release>,
-    lang: Lang,
-    on_tap: Callback<Edit>,
-    /// Whether a picture that is too wide is scaled down, rather than scrolled.
-    #[prop_or_default]
-    shrinks: bool,
-}
-
-/// The picture, with a button over each target and a description for screen readers.
-#[component]
-fn SetupPicture(PictureProps { draw, drag, lang, on_tap, shrinks }: &PictureProps) -> Html {
-    let area = use_node_ref();
-    let size = use_available_size(&area);
-    let button = |Target { bounds, label, edit, .. }, zoom: f64, width: f64| {
-        let target = edit.clone();
-        let drag = (edit.key == DRAGGABLE).then(|| drag.reform(move |to: Point| (target.clone(), to, width)));
-        html! { <TargetButton {bounds} {zoom} {label} {edit} {drag} on_tap={on_tap.clone()} /> }
-    };
-    let content = size.map(|(width, _)| {
-        let drawn_width = (width - SCROLL_BAR_PX).clamp(WIDTHS_PX.0, WIDTHS_PX.1);
-        let Drawing { scene, description, targets } = draw.emit(drawn_width);
-        let zoom = if *shrinks { (width / scene.width).min(1.0) } else { 1.0 };
-        let options = SvgOptions { background: None, use_css_variables: true, id_prefix: "setup-", language: lang.tag() };
-        html! {
-            <Positioned class="figure-picture" area={scene.viewport()} {zoom}>
-                <ul class="visually-hidden">for line in description { <li>{ line }</li> }</ul>
-                <div aria-hidden="true">{ Html::from_html_unchecked(svg(&scene, Theme::Light, &options).into()) }</div>
-                <div>{ for targets.into_iter().map(|target| button(target, zoom, drawn_width)) }</div>
-            </Positioned>
-        }
-    });
-    html! { <div class="figure-area" ref={area} role="group" tabindex="0" aria-label={strings::QUESTION_FIGURE.get(*lang)}>{ content }</div> }
-}
-
-/// The caption and the effect of releasing a dragged target, if it has any.
-type Release = Option<(String, Edit)>;
-
-#[derive(PartialEq, Properties)]
-struct TargetProps {
-    bounds: Rect,
-    zoom: f64,
-    label: String,
-    edit: Edit,
-    /// Returns what a release at a point of the scene would do, if the target can be dragged.
-    drag: Option<Callback<Point, Release>>,
-    on_tap: Callback<Edit>,
-}
-
-/// The button over a target. While it is dragged, a caption follows the pointer.
-#[component]
-fn TargetButton(props: &TargetProps) -> Html {
-    let bounds = props.bounds;
-    let zoom = props.zoom;
-    let caption = use_state_eq(|| None::<(Rect, String)>);
-    // Where the current press began, and whether the latest one became a drag.
-    let press = use_mut_ref(|| (None::<Point>, false));
-    let on_pointer = props.drag.clone().map(|drag| {
-        let press = press.clone();
-        let set_caption = caption.setter();
-        let on_tap = props.on_tap.clone();
-        Callback::from(move |event: PointerEvent| {
-            let button = event.target_unchecked_into::<Element>();
-            let kind = event.type_();
-            let rect = button.get_bounding_client_rect();
-            let at = bounds.at(
-                (f64::from(event.client_x()) - rect.x()) / rect.width(),
-                (f64::from(event.client_y()) - rect.y()) / rect.height(),
-            );
-            if kind == "pointerdown" {
-                let is_held = event.button() == 0 && button.set_pointer_capture(event.pointer_id()).is_ok();
-                press.replace((is_held.then_some(at), false));
-                return;
-            }
-            let (Some(start), was_drag) = *press.borrow() else { return };
-            let is_drag = was_drag || start.distance(at) >= DRAG_PX;
-            let is_held = kind == "pointermove";
-            press.replace((is_held.then_some(start), is_drag));
-            let (text, edit) = is_drag.then(|| drag.emit(at)).flatten().unzip();
-            let area = Rect::from_center(at, bounds.height, bounds.height);
-            set_caption.set((is_drag && is_held).then(|| (area, text.unwrap_or_default())));
-            if let Some(edit) = edit.filter(|_| kind == "pointerup") {
-                on_tap.emit(edit);
-            }
-        })
-    });
-    let edit = props.edit.clone();
-    let on_tap = props.on_tap.clone();
-    let onclick = move |event: MouseEvent| {
-        // A drag ends with a click. One from the keyboard has no count.
-        let (_, was_drag) = press.take();
-        if !was_drag || event.detail() == 0 {
-            on_tap.emit(edit.clone());
-        }
-    };
-    html! {
-        <>
-            <Positioned class="setup-target" area={bounds} {zoom}>
-                <button type="button" class={props.drag.as_ref().map(|_| "draggable")} title={props.label.clone()} aria-label={props.label.clone()} {onclick}
-                    onpointerdown={on_pointer.clone()} onpointermove={on_pointer.clone()} onpointerup={on_pointer.clone()} onpointercancel={on_pointer.clone()} />
-            </Positioned>
-            if let Some((area, text)) = (*caption).clone() {
-                <Positioned class="setup-dragged" {area} {zoom}><span>{ text }</span></Positioned>
-            }
-        </>
     }
 }

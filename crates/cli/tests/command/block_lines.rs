@@ -44,7 +44,7 @@ fn open(block: &str) -> Result<String, String> {
             played.map_err(|error| error.to_string())?;
             source.trim().to_owned()
         }
-        BlockContent::Setup(_, spec) => format!("setup {spec}"),
+        BlockContent::Setup(_, setup) => format!("{setup:?}"),
         BlockContent::Experiment(plan) => format!("{} {:?} {}", plan.experiment.id, plan.settings, plan.seed),
     })
 }
@@ -108,6 +108,7 @@ const CHANGES: &[(&str, &str, &[&str])] = &[
     ("raft", "hide headline", &["figure", "own-lesson", "own-puzzle"]),
     ("raft", "view logs", WITH_RUN),
     ("raft", "seen-by n2", WITH_RUN),
+    ("raft", "advance exchange", &["clip"]),
     ("raft", "first do crash.n2", &["figure"]),
     ("raft", "second do crash.n2", &["figure"]),
     ("raft", "do crash.n2", &["figure", "clip"]),
@@ -176,8 +177,30 @@ fn lines_that_contradict_each_other_are_refused() {
 }
 
 #[test]
+fn setup_keeps_the_authors_names_and_can_hide_its_answer() {
+    let named = "lab raft|names S1, S2, S3|set logs 1 2, 1, 1|setup";
+    let addressed =
+        "run https://a.b/#setup:raft:basic;r1;s1;logs=1.2_1_1;n1=S1;n2=S2;n3=S3&show=by-entry|setup";
+    let hidden = format!("{named}|hide answer");
+    for (block, check, holds) in [
+        (named, "says S1; shows can win", true),
+        (addressed, "says S1 repairs", true),
+        (&hidden, "shows S3; press reveal; says S1; shows can win", true),
+        (&hidden, "shows can win", false),
+        (&hidden, "says S1", false),
+        ("lab ring|setup|hide answer", "press reveal; says belongs", true),
+        ("lab ring|setup|hide answer", "says belongs", false),
+    ] {
+        let result = open(&format!("{block}|check {check}"));
+        assert_eq!(result.is_ok(), holds, "{block} with {check}: {result:?}");
+    }
+}
+
+#[test]
 fn errors_say_what_to_do() {
     for (block, line, words) in [
+        ("lab raft|setup|hide votes", 3, "“hide answer”"),
+        ("lab raft|advance step", 2, "“advance exchange”"),
         ("raft/two-leaders|set servers 5", 2, "has its own run"),
         ("raft/two-leaders|start 1s", 2, "do not apply to a puzzle"),
         ("lab ring|nodes 4", 2, "Write “set servers 4”"),

@@ -192,6 +192,17 @@ impl Oracle for Changes {
                 None => placement.owner(position).map(|index| serving[index as usize]),
             }),
             "run.lookup_replica" => figure(stored_key.and_then(reader)),
+            "run.lookup_copies" => {
+                let mut points = placement.points().to_vec();
+                points.sort_by_key(|point| point.position < position);
+                let mut met = Vec::new();
+                for server in points.iter().map(|point| serving[point.node as usize]) {
+                    if !met.contains(&server) {
+                        met.push(server);
+                    }
+                }
+                figure(met.into_iter().take(params.replication_factor as usize).skip(1))
+            }
             "run.lookup_position" => figure([params.layout.size.position_of(position)]),
             "run.call_target" => return Some(Vec::from_iter(self.called.iter().map(|id| figure([id])))),
             "holder" => {

@@ -35,6 +35,7 @@ pub(crate) fn apply(activity: &mut dyn Activity, state: &mut SharedState, intent
         }
         Intent::Play => state.play(),
         Intent::Pause => state.pause(),
+        Intent::StepForward if state.advances_by_exchange() => state.play_exchange(),
         Intent::StepForward => {
             let has_stepped = state.run.edit(Session::step_forward);
             let notice = (!has_stepped).then(|| Notice::run_ended(lang, &state.run.read()));

@@ -100,6 +100,7 @@ fn intent_of(state: &SharedState, shortcut: Shortcut, is_playing_effects: bool) 
             let ended = state.lesson.state.lesson().filter(|_| shows_lesson_panel(state))?;
             Intent::Lesson(LessonIntent::GoTo(ended.position()))
         }
+        Shortcut::LessonNext if state.advances_by_exchange() => Intent::StepForward,
         Shortcut::LessonNext => Intent::Lesson(next_lesson_intent(state, is_playing_effects)?),
         Shortcut::Help => toggle_overlay(state, Overlay::Shortcuts),
         Shortcut::Escape => escape_intent(state),

@@ -6,9 +6,11 @@
 use faultscope_catalogue as catalogue;
 use faultscope_framework::run::playback::{PlaybackTarget, TickOutcome};
 use faultscope_framework::run::session::Session;
+use faultscope_lesson::block::BY_EXCHANGE;
 use faultscope_sim::RunSpec;
 
 use super::SharedState;
+use super::exchange::Exchange;
 use crate::view::embed::ClipSpan;
 
 /// The maximum number of new steps that one seek may simulate.
@@ -26,11 +28,22 @@ pub(crate) struct Clip {
     /// The virtual time at which playback stops or loops, in microseconds.
     pub(crate) end_us: Option<u64>,
     pub(crate) is_looping: bool,
+    /// Whether a step forward plays one exchange of messages.
+    advances_by_exchange: bool,
+    /// The exchange that is playing, or at whose end the cursor is.
+    pub(super) exchange: Option<Exchange>,
 }
 
 impl Clip {
     pub(crate) fn new(session: &Session) -> Self {
-        Self { initial_run: session.spec_at_cursor(), start_us: None, end_us: None, is_looping: false }
+        Self {
+            initial_run: session.spec_at_cursor(),
+            start_us: None,
+            end_us: None,
+            is_looping: false,
+            advances_by_exchange: session.view().has(BY_EXCHANGE),
+            exchange: None,
+        }
     }
 
     /// Moves the cursor to the start of the clip.
@@ -87,18 +100,50 @@ impl SharedState {
         self.clip.as_ref().is_some_and(|clip| clip.is_looping)
     }
 
-    /// Returns the end of the clip if playback is approaching it.
-    pub(crate) fn upcoming_clip_end_us(&self) -> Option<u64> {
-        let end_us = self.clip.as_ref()?.end_us?;
-        (self.player.is_continuous()
-            && self.lesson.state.active().is_none()
-            && self.run.read().now_us() < end_us)
-            .then_some(end_us)
+    /// Returns whether a step forward plays one exchange of messages.
+    pub(crate) fn advances_by_exchange(&self) -> bool {
+        self.clip.as_ref().is_some_and(|clip| clip.advances_by_exchange)
     }
 
-    /// Stops at the end of the clip, or starts it again if it loops.
+    /// Returns whether such a clip is playing, or has an exchange left.
+    pub(crate) fn has_exchange(&self) -> bool {
+        self.advances_by_exchange() && (self.player.is_continuous() || self.next_exchange().is_some())
+    }
+
+    fn next_exchange(&self) -> Option<Exchange> {
+        let clip = self.clip.as_ref()?;
+        let has_ended = clip.end_us.is_some_and(|end_us| end_us <= self.run.read().now_us());
+        self.exchange_after(clip.exchange).filter(|_| !has_ended)
+    }
+
+    /// Plays the next exchange, after completing any that is under way. Pauses if there is none.
+    pub(crate) fn play_exchange(&mut self) {
+        if self.clip.as_ref().is_some_and(|clip| clip.exchange.is_some())
+            && let Some(end_us) = self.upcoming_clip_end_us()
+        {
+            self.run.edit(|session| session.advance(end_us, MAX_SEEK_STEPS));
+        }
+        let exchange = self.next_exchange();
+        if let Some(clip) = &mut self.clip {
+            clip.exchange = exchange;
+        }
+        if exchange.is_some() { self.play() } else { self.pause() }
+    }
+
+    /// Returns the end of the clip or of its exchange, if playback is approaching one.
+    pub(crate) fn upcoming_clip_end_us(&self) -> Option<u64> {
+        let clip = self.clip.as_ref()?;
+        if !self.player.is_continuous() || self.lesson.state.active().is_some() {
+            return None;
+        }
+        let ends_us = [clip.end_us, clip.exchange.map(|exchange| exchange.end_us)];
+        ends_us.into_iter().flatten().filter(|&end_us| self.run.read().now_us() < end_us).min()
+    }
+
+    /// Stops at the end of the clip or of its exchange. A clip that loops starts again at its own end.
     pub(crate) fn on_clip_end(&mut self, end_us: u64) -> TickOutcome {
-        if let Some(clip) = self.clip.as_ref().filter(|clip| clip.is_looping) {
+        if let Some(clip) = self.clip.as_mut().filter(|clip| clip.is_looping && clip.end_us == Some(end_us)) {
+            clip.exchange = None;
             self.run.handle.write(|session| clip.rewind(session));
             self.player.playback.set_target(PlaybackTarget::Continuous);
             return TickOutcome::Advanced;

@@ -1,8 +1,10 @@
-//! The code that a figure does not download. It has no lesson and no link of its own, and its sentence takes the place of all reports.
+//! The code that a figure does not download. It has no lesson, clip or link of its own, and its sentence takes the place of all reports.
 
+use faultscope_framework::run::session::Session;
 use faultscope_framework::run::view::View;
 
 use super::SharedState;
+use super::exchange::{self, Exchange};
 use super::reports::Report;
 
 /// What every page but a figure does.
@@ -10,12 +12,14 @@ pub(crate) struct LabCode {
     report: fn(&mut SharedState, Report),
     open_requested_lesson: fn(&mut SharedState, Option<&str>),
     short_link: fn(&mut SharedState, &View) -> Option<String>,
+    next_exchange: fn(&Session, Option<Exchange>) -> Option<Exchange>,
 }
 
 pub(crate) static LAB_CODE: LabCode = LabCode {
     report: SharedState::make_report,
     open_requested_lesson: SharedState::load_requested_lesson,
     short_link: SharedState::find_short_link,
+    next_exchange: exchange::next,
 };
 
 impl SharedState {
@@ -37,5 +41,10 @@ impl SharedState {
     /// Returns the shorter link that the address bar shows for a lesson's step, a puzzle or the opening scenario, if any.
     pub(super) fn short_link(&mut self, view: &View) -> Option<String> {
         (self.lab_code?.short_link)(self, view)
+    }
+
+    /// Returns the exchange of messages that follows the cursor and the `previous` one, unless the run is quiet.
+    pub(super) fn exchange_after(&self, previous: Option<Exchange>) -> Option<Exchange> {
+        (self.lab_code?.next_exchange)(&self.run.read(), previous)
     }
 }

@@ -150,6 +150,9 @@ impl SharedState {
     /// Pauses and announces the current step after the user moved the cursor.
     pub(crate) fn on_cursor_moved(&mut self, notice: Option<Notice>) {
         self.player.stop();
+        if let Some(clip) = &mut self.clip {
+            clip.exchange = None;
+        }
         self.align_beats_with_cursor();
         self.notice = notice;
         self.report(Report::Step);

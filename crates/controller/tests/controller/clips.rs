@@ -2,6 +2,9 @@
 
 use faultscope_controller::script_api;
 use faultscope_controller::view::embed::ClipSpan;
+use faultscope_framework::render::diagram::TextView;
+use faultscope_lab::appearance::RenderOptions;
+use faultscope_lesson::block::Embed;
 
 use crate::prelude::*;
 
@@ -170,4 +173,30 @@ fn embedded_exercise_has_no_way_into_its_lesson() {
             assert!(page.controller.exercise_view().is_some(), "{}", lesson.id);
         }
     }
+}
+
+#[test]
+fn remote_advances_a_clip_by_one_rejection_and_ends_with_the_repair() {
+    let block = "lab raft\nset logs 3 3 4, 3, 3 3 5\nset repair by-entry\nset election_timeout 300s-600s\nview logs\n\
+        do fire.n3.0\nuntil n3.role = leader\ndo do.n3.write.x.1\nadvance exchange";
+    let Ok(Embed::Run(session)) = faultscope_catalogue::open_block(block) else { panic!("not a clip") };
+    let mut page = open_clip(&session.link(), &[]);
+    let has_exchange = |page: &Page| script_api::state(&page.controller).contains("\"hasExchange\":true");
+    let pointers = |page: &Page| {
+        let session = page.session();
+        let options = RenderOptions { now_us: session.now_us(), ..RenderOptions::default() };
+        let text = format!("{:?}", TextView::new(&session, options));
+        Vec::from_iter(text.split("nextIndex ").skip(1).map(|rest| rest[..1].parse::<u64>().unwrap()))
+    };
+    let mut seen = vec![pointers(&page)];
+    while has_exchange(&page) {
+        page.key("PageDown");
+        page.wait_until(|page| !page.is_playing());
+        seen.push(pointers(&page));
+        assert!(seen.len() < 12, "{seen:?}");
+    }
+    let mut first_follower = Vec::from_iter(seen.iter().map(|pointers| pointers[0]));
+    first_follower.dedup();
+    assert_eq!(first_follower[..2], [4, 3], "{seen:?}");
+    assert_eq!(seen.last().unwrap(), &[5, 5]);
 }

@@ -118,6 +118,18 @@ fn case_opens_step_by_step_with_its_first_messages_waiting() {
 }
 
 #[test]
+fn history_is_played_on_the_logs_without_its_arrangements() {
+    let mut form = open("setup:raft");
+    enter(&mut form, "logs", "5 6 7\n5 8\n5 8");
+    enter(&mut form, "show", "history");
+    let mut page = Page::open(&form.finish().unwrap().panel.play.unwrap().1.to_string());
+    page.input(Input::SetupOpened { starts_playback: true });
+    assert_eq!(page.session().perspective().view, Some("logs"));
+    page.wait_until(|page| page.said().starts_with("Your setup"));
+    assert!(!page.said().contains("more changes"), "{}", page.said());
+}
+
+#[test]
 fn crash_between_sends_is_narrated_as_such() {
     let mut page = Page::open(&open("setup:commit").panel.play.unwrap().1.to_string());
     page.input(Input::SetupOpened { starts_playback: true });

@@ -77,12 +77,14 @@ impl BlockKind {
                 "run", "do", "until", "first", "second", "control", "show", "hide", "view", "seen-by",
                 "speed",
             ],
-            Self::Clip => &["run", "do", "until", "view", "seen-by", "start", "end", "speed", "loop"],
+            Self::Clip => {
+                &["run", "do", "until", "view", "seen-by", "advance", "start", "end", "speed", "loop"]
+            }
             Self::OwnLesson => &["run", "clip", "loop", "exercise"],
             Self::Lesson => &["run", "lesson", "lesson-src", "speed", "clip", "loop", "exercise"],
             Self::Puzzle => &["run", "lesson", "lesson-src"],
             Self::OwnPuzzle | Self::Practice => &["run"],
-            Self::Setup => &["run", "setup", "variant", "set"],
+            Self::Setup => &["run", "setup", "variant", "set", "names", "name", "hide"],
             Self::Experiment => &["experiment", "set"],
         };
         let changes_run = matches!(self, Self::Figure | Self::Clip | Self::OwnLesson | Self::OwnPuzzle);
@@ -109,7 +111,7 @@ impl BlockKind {
             (Self::Clip | Self::OwnLesson, "show" | "hide" | "first" | "second") => {
                 strings::BLOCK_ONLY_IN_FIGURE
             }
-            (Self::Figure, "start" | "end" | "loop" | "clip") => strings::BLOCK_ONLY_IN_CLIP,
+            (Self::Figure, "advance" | "start" | "end" | "loop" | "clip") => strings::BLOCK_ONLY_IN_CLIP,
             (Self::Clip, "clip") => strings::BLOCK_CLIP_NEEDS_LESSON,
             (Self::Clip, "exercise") => strings::BLOCK_EXERCISE_NEEDS_LESSON,
             _ => strings::BLOCK_OTHER_KIND,

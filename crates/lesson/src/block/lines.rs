@@ -36,6 +36,7 @@ const KEYWORDS: &[&str] = &[
     "hide",
     "view",
     "seen-by",
+    "advance",
     "do",
     "until",
     "first",
@@ -58,6 +59,8 @@ pub struct Block<'a> {
     pub(super) source: Line<'a>,
     /// The content of that line, if it is a run spec or a link.
     pub(super) link: Option<(RunSpec, Option<ComparisonSpec>)>,
+    /// In a setup, what follows the run spec in an address of *Your case*, from its first `&`.
+    pub(super) setup_entries: &'a str,
 }
 
 /// Returns the block's own lines: all but blank lines, comments, checks and the lines of a lesson.
@@ -274,13 +277,20 @@ impl<'a> Block<'a> {
         }
         check_lines(kind, &lines)?;
         let first = lines.first().copied().unwrap_or_else(|| Line::new(1, ""));
-        let source = lines
+        let mut source = lines
             .iter()
             .copied()
             .find(Line::is_source)
             .ok_or_else(|| first.refusal(strings::BLOCK_ONE_SOURCE, ""))?;
+        let mut setup_entries = "";
+        if kind == BlockKind::Setup
+            && let Some(start) = source.value.find("setup:")
+            && let Some(length) = source.value[start..].find('&')
+        {
+            (source.value, setup_entries) = source.value.split_at(start + length);
+        }
         let link = parse_link(source, &given_names(text, 1))?;
-        let block = Self { text, lines, source, link };
+        let block = Self { text, lines, source, link, setup_entries };
         if !labs.contains(&block.lab_id()) {
             return Err(source.unknown(strings::BLOCK_LAB, block.lab_id(), labs));
         }
@@ -297,9 +307,9 @@ impl<'a> Block<'a> {
         self.line("control").is_some()
     }
 
-    /// Returns the value of the `setup` line, which names the fields to show, or `None` if the block is no setup.
-    pub fn setup_fields(&self) -> Option<&'a str> {
-        self.line("setup").map(|line| line.value)
+    /// Returns whether the block shows a lab's *Your case*.
+    pub fn is_setup(&self) -> bool {
+        self.line("setup").is_some()
     }
 
     /// Returns whether the block is an experiment's chart.

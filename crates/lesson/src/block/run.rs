@@ -76,7 +76,7 @@ impl Block<'_> {
     ///
     /// # Errors
     /// Returns the first line that the lab refuses.
-    pub fn setup_spec(&self, lab: &'static Lab) -> Result<RunSpec, BlockError> {
+    pub(super) fn setup_spec(&self, lab: &'static Lab) -> Result<RunSpec, BlockError> {
         if let Some(line) = self.line("variant")
             && self.variants(lab)?.len() > 1
         {
@@ -85,12 +85,14 @@ impl Block<'_> {
         if let Some((_, Some(_))) = self.link {
             return Err(self.source.refusal(strings::BLOCK_OTHER_KIND, "&vs="));
         }
-        let spec = base_spec(self, lab, &Script::default())?;
-        if let Some((node, name)) = spec.names.first() {
-            return Err(self.source.refusal(strings::BLOCK_OTHER_KIND, &format!("{node}={name}")));
-        }
+        let script = Script::default();
+        let spec = base_spec(self, lab, &script)?;
         let mut builder = Builder { lab, block: self, spec, given: Vec::new(), has_setup: false };
         builder.apply_settings()?;
+        if self.line("names").or_else(|| self.line("name")).is_some() {
+            builder.fit_size_to_names(&script)?;
+            builder.apply_names(&script)?;
+        }
         Ok(builder.spec)
     }
 }
@@ -109,7 +111,7 @@ fn base_spec(block: &Block<'_>, lab: &'static Lab, script: &Script) -> Result<Ru
         let spec = resolve_arguments(lab, spec, &given_names(block.text, 1));
         return Ok(RunSpec { variant, fingerprint: None, panels: Vec::new(), ..spec });
     }
-    if block.setup_fields().is_some() {
+    if block.is_setup() {
         return Ok(RunSpec::new(lab.id, variant.unwrap_or(lab.variants[0].info().id)));
     }
     let opening: RunSpec =

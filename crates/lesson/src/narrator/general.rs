@@ -153,7 +153,14 @@ pub(super) fn describe_linked_move(
     let button = ControlKind::Button(made.actions().iter().map(|it| it.action.clone()).collect());
     let session = forecast.session();
     let pressed = lab_controls(session, &forecast.before().world).into_iter().find(|it| it.kind == button);
-    LocalizedString::from_fn(&|lang| match made.actions() {
+    let mut told = made.actions().to_vec();
+    // A setup repeats a timeout to reach a term, and completes a partition by dropping the messages that are crossing it.
+    if is_own_setup {
+        let has_partition = told.iter().any(|it| matches!(it.action, Action::Partition { .. }));
+        told.retain(|it| !(has_partition && matches!(it.action, Action::Drop(_))));
+        told.dedup_by(|one, other| one.action == other.action);
+    }
+    LocalizedString::from_fn(&|lang| match &told[..] {
         // The text of a command means little to a reader who has not typed it.
         actions if has_command(actions) && !is_own_setup => match &pressed {
             Some(control) => {

@@ -5,9 +5,9 @@ use faultscope_core::NodeId;
 use faultscope_framework::run::names::NodeNames;
 use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
-use faultscope_practice::setup::{Drawing, Edit, Field, FieldKind, LINK_PREFIX};
+use faultscope_lesson::block::SetupBlock;
+use faultscope_practice::setup::{Drawing, Edit, Field, FieldKind};
 use faultscope_scene::HitTarget;
-use faultscope_sim::RunSpec;
 
 use super::marks;
 use super::subject::{Failure, PICTURE_SIZE, Subject, View, choose};
@@ -15,8 +15,8 @@ use super::subject::{Failure, PICTURE_SIZE, Subject, View, choose};
 /// The distance by which a mark's outline may exceed its area, in pixels.
 const OUTLINE_PX: f64 = 2.0;
 
-pub(super) fn open(lab: &'static Lab, spec: &RunSpec, fields: &str) -> Result<SetupForm, String> {
-    let fragment = block_fragment(&format!("{LINK_PREFIX}{spec}"), fields);
+pub(crate) fn open(lab: &'static Lab, block: &SetupBlock) -> Result<SetupForm, String> {
+    let fragment = block_fragment(block, None);
     lab_id(&fragment)
         .and_then(|_| SetupForm::open(lab, &fragment)?.finish())
         .map_err(|what| what.get(Lang::En).to_owned())
@@ -24,7 +24,7 @@ pub(super) fn open(lab: &'static Lab, spec: &RunSpec, fields: &str) -> Result<Se
 
 /// Draws the picture, in which the marks within a server's area belong to that server.
 fn draw(form: &SetupForm) -> Drawing {
-    let mut drawing = form.setup.draw(Lang::En, f64::from(PICTURE_SIZE.0));
+    let mut drawing = form.draw(Lang::En, f64::from(PICTURE_SIZE.0));
     for target in &drawing.targets {
         let Some((_, id)) = target.server else { continue };
         let area = target.bounds.inflated(OUTLINE_PX);
@@ -69,6 +69,10 @@ impl Subject for SetupForm {
             }
             "choose" => self.enter(choose(argument, self.fields().flat_map(options).collect())?),
             "tap" => self.tap(&choose(argument, taps(draw(self), argument))?),
+            "press" if self.is_answer_hidden => {
+                choose(argument, vec![("reveal".to_owned(), ())])?;
+                self.is_answer_hidden = false;
+            }
             _ => return Err(Failure::invalid("expected set, choose, tap, says or shows")),
         }
         while !self.resume() {}
@@ -89,7 +93,8 @@ impl Subject for SetupForm {
     }
 
     fn views(&self) -> Vec<View> {
-        let sentences = self.remarks().into_iter().chain([self.panel.answer.clone()]).map(|it| it.en);
+        let answer = (!self.is_answer_hidden).then(|| self.panel.answer.clone());
+        let sentences = self.remarks().into_iter().chain(answer).map(|it| it.en);
         vec![View::new(sentences.collect(), &draw(self).scene)]
     }
 

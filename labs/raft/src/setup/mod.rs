@@ -72,6 +72,9 @@ const FIGURE_8_AFTER: &str = "raft:basic;r1;s1;logs=1.2.4_1.2.4_1.2.4_1_1.3;\
     n1=_0053_1;n2=_0053_2;n3=_0053_3;n4=_0053_4;n5=_0053_5;@0crash.n1;@3000fire.n5.0";
 const DEFAULT: &str = "raft:basic;r1;s1;logs=1.1.2.2_1.1.2_1.1.1.1_1.1_1;@3000fire.n3.0";
 
+/// The panels of a link that opens a run with its logs drawn large, as they are here.
+const LOGS_VIEW_PANELS: [&str; 2] = ["view", "logs"];
+
 /// Returns a run in which the servers have their typed names.
 fn with_names(spec: &RunSpec, initial: &InitialLogs) -> RunSpec {
     let names: Vec<(NodeId, String)> = (0..initial.logs.len())
@@ -241,7 +244,8 @@ impl LogSetup {
             Some(history) => (text!(strings::RUN_HISTORY), &history.spec),
             None => (text!(strings::RUN, node = self.name(self.case.candidate)), &self.chosen()?.spec),
         };
-        Some((label, with_names(spec, &self.case.initial)))
+        let panels = LOGS_VIEW_PANELS.map(str::to_owned).to_vec();
+        Some((label, RunSpec { panels, ..with_names(spec, &self.case.initial) }))
     }
 
     fn logs_field(&self, reading: Text) -> Field {
@@ -369,6 +373,19 @@ impl Setup for LogSetup {
             return sections::draw(&history.sections, &self.case.initial, lang, width);
         }
         self.draw_votes(lang, width)
+    }
+
+    fn draw_question(&self, lang: Lang, width: f64) -> Drawing {
+        if self.case.contradictions.is_some() {
+            return self.draw(lang, width).covered();
+        }
+        // The chosen row is often the winner's, so none is highlighted.
+        let case = Case { candidate: self.elections.len(), ..self.case.clone() };
+        let mut picture = LogPicture::new(&case, lang, width);
+        for row in 0..self.elections.len() {
+            picture.server(row);
+        }
+        picture.finish()
     }
 
     fn edit(&self, edit: &Edit) -> SetupResult {

@@ -22,7 +22,13 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
     let carrying = |style: MessageStyle, label: String| style.with_payload(Chip::new(label, Tint::Neutral));
     let named = || MessageStyle::labeled(faultscope_core::Message::name(message));
     let style = match *message {
+        Message::RequestVote { term, .. } if is_contested(world, term) => {
+            named().with_symbol("?").with_payload(Chip::new(from.to_string(), Tint::Epoch(term)))
+        }
         Message::RequestVote { .. } => named().with_symbol("?"),
+        Message::RequestVoteReply { term, vote_granted: true, .. } if is_contested(world, term) => {
+            localized(strings::VOTE).with_payload(Chip::new(to.to_string(), Tint::Epoch(term)))
+        }
         Message::PreVote { .. } => named().with_symbol("P?"),
         Message::RequestVoteReply { vote_granted: true, .. } => localized(strings::VOTE),
         Message::PreVoteReply { vote_granted: true, .. } => localized(strings::PRE_VOTE),
@@ -111,6 +117,15 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
     let is_stale = term.zip(recipient).is_some_and(|(term, server)| term < server.current_term);
     let entry = if world.is_manual() { card_entry(world, message, &style, wording.lang) } else { None };
     MessageStyle { details, tint: term.map_or(Tint::Neutral, Tint::Epoch), entry, is_stale, ..style }
+}
+
+/// Returns whether several servers have stood for election in a term. Their messages then have one colour, and need a name.
+fn is_contested(world: World<'_>, term: u64) -> bool {
+    let has_stood = |node: &Node<'_>| {
+        let server = node.machine().and_then(Raft::as_server);
+        server.is_some_and(|server| server.current_term == term && server.voted_for == Some(node.id))
+    };
+    !world.is_manual() && world.servers().filter(has_stood).count() > 1
 }
 
 /// Returns the last entry that a message carries or, for a candidate, has.

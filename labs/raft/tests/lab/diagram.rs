@@ -453,3 +453,20 @@ fn refused_vote_gives_the_last_term_and_index_of_both_logs() {
         assert!(lines.iter().any(|line| line.row.description.contains(expected)), "{variant}");
     }
 }
+
+#[test]
+fn tokens_name_their_candidate_only_in_a_contested_election() {
+    let names = |fires: &str, at_us| {
+        let spec = format!("raft:basic;r1;s1;servers=3;clients=0;latency_us=10000-10000;disk_us=0-0;{fires}");
+        let scene = diagram_at(&session_at(&LAB, &spec, at_us), DESKTOP);
+        let mut texts =
+            texts_of(scene.marks().filter(|mark| matches!(mark.hit_target, HitTarget::Message(_))));
+        texts.retain(|text| ["n1", "n2", "n3"].contains(&text.as_str()));
+        texts.sort();
+        texts.dedup();
+        texts
+    };
+    assert_eq!(names("@1000fire.n1.0", 6_000), [""; 0]);
+    assert_eq!(names("@1000fire.n1.0;@2000fire.n2.0", 6_000), ["n1", "n2"]);
+    assert_eq!(names("@1000fire.n1.0;@2000fire.n2.0", 16_000), ["n1"]);
+}

@@ -18,6 +18,7 @@ mod summary;
 mod tokens;
 
 use faultscope_lab::prelude::*;
+use faultscope_protocol::ring::placement::Algorithm;
 use faultscope_protocol::ring::{Client, Command, Message, Note, Phase, Ring, View};
 
 pub(super) use self::appearance::describe_keys;
@@ -79,7 +80,7 @@ impl LabView for RingModel {
         ("clients", &["look-up", "traffic", "clients"]),
         ("key-names", &["look-up", "traffic", "reads", "key_words", "key_positions", "key_names"]),
         // Only the table shows the further copies of a key.
-        ("loads", &["virtual-nodes", "keys", "bounded-load", "replication_factor"]),
+        ("loads", &["virtual-nodes", "keys", "bounded-load", "replicas", "replication_factor"]),
         ("modulo", &["compare"]),
         ("phases", &[]),
     ];
@@ -148,7 +149,7 @@ impl LabView for RingModel {
     }
 
     /// Styles a message, with its key in the colour of the server involved. Acknowledgements are background traffic, and
-    /// so are views, except for those that switch reads or make a server delete keys.
+    /// so are views. Those that end a phase of a change have names, for the lessons that watch them.
     fn message_style(
         &self,
         world: World<'_>,
@@ -159,6 +160,10 @@ impl LabView for RingModel {
         let has_few_keys = world.params().is_some_and(|params| params.key_count() <= MAX_NAMED_KEYS);
         let carrying = |label: &str, key: String, server: NodeId| {
             MessageStyle::labeled(label).with_payload(Chip::new(key, tint(server)))
+        };
+        let handing_over = |label: LocalizedText| MessageStyle {
+            is_background: true,
+            ..MessageStyle::labeled(label.get(wording.lang))
         };
         let is_rebalancing = || newest_view(world).is_some_and(|view| view.change().is_some());
         let assignment =
@@ -204,20 +209,20 @@ impl LabView for RingModel {
                     && world.node(to).is_some_and(|node| node.status == Status::Up)
                     && !world.is_manual() =>
             {
-                MessageStyle::labeled(strings::PHASE_SWITCH.get(wording.lang)).with_symbol("")
+                handing_over(strings::PHASE_SWITCH).with_symbol("")
             }
             Message::RingView { ring }
                 if ring.change().is_none()
                     && awaits_deletion(world, to, ring.version())
                     && !world.is_manual() =>
             {
-                MessageStyle::labeled(strings::PHASE_DELETE_SHORT.get(wording.lang))
+                handing_over(strings::PHASE_DELETE_SHORT)
             }
             // This report is what makes the coordinator switch reads.
             Message::RingViewAck { view, copied: true }
                 if is_source_of_keys(world, sent.from, *view) && !world.is_manual() =>
             {
-                MessageStyle::labeled(strings::KEYS_COPIED.get(wording.lang))
+                handing_over(strings::KEYS_COPIED)
             }
             Message::WrongOwner { .. } => MessageStyle::labeled(strings::OWNERS_CHANGED.get(wording.lang)),
             Message::Missing { .. } => MessageStyle::labeled(strings::message(message, true, wording)),
@@ -262,6 +267,10 @@ impl LabView for RingModel {
                 slider_setting.key,
                 stops.iter().copied(),
             ));
+        }
+        let replicas = setting::REPLICATION_FACTOR;
+        if algorithm == Algorithm::Ring && self.overriding_setting(replicas.key, settings).is_none() {
+            controls.push(Control::slider("replicas", replicas.title, replicas.key, 1..=3));
         }
         controls
     }

@@ -194,6 +194,10 @@ pub(super) fn figures(cluster: &Cluster<'_>, settings: &Settings) -> Map<String,
     put("lookup_access", access.map(Access::name).into());
     let replica = if let Some(Access::Replica(server)) = access { Some(server.to_string()) } else { None };
     put("lookup_replica", replica.into());
+    let mut copies =
+        lookup.as_ref().and_then(|it| it.key).map(|key| cluster.replicas(key)).unwrap_or_default();
+    copies.retain(|&server| lookup.as_ref().is_some_and(|it| it.owner != server));
+    put("lookup_copies", copies.iter().map(NodeId::to_string).collect());
     put("lookup_owner", lookup.map(|lookup| lookup.owner.to_string()).into());
     figures
 }

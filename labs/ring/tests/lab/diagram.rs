@@ -611,11 +611,19 @@ fn disc_that_is_too_small_for_its_position_has_a_name() {
 }
 
 #[test]
-fn messages_that_end_the_phases_of_a_change_are_named() {
+fn messages_that_end_the_phases_of_a_change_are_named_only_while_watched() {
     // With so few keys, the coordinator does not repeat a view, and so gets each report once.
     let spec = "ring:ring;r1;s1;replication_factor=1;join_after_us=0;leave_after_us=0;reads=none;keys=12;\
                 @20000do.n3.leave";
-    let (mut session, mut names) = (session_at(&LAB, spec, 0), Vec::new());
+    assert_eq!(phase_messages(session_at(&LAB, spec, 0)), [""; 0]);
+    let mut watched = session_at(&LAB, spec, 0);
+    let kinds = ["RingView", "RingViewAck"].map(str::to_owned).to_vec();
+    watched.set_focus(Focus { watched_types: kinds, ..Focus::default() });
+    assert_eq!(phase_messages(watched), ["copied", "Switch reads", "Delete"]);
+}
+
+fn phase_messages(mut session: Session) -> Vec<String> {
+    let mut names = Vec::new();
     for now_us in (20_000..1_000_000).step_by(2_000) {
         session.advance(now_us, 10_000);
         let scene = diagram_at(&session, (870.0, 511.0));
@@ -624,7 +632,7 @@ fn messages_that_end_the_phases_of_a_change_are_named() {
             .extend(texts.into_iter().filter(|text| ["copied", "Switch reads", "Delete"].contains(&&**text)));
     }
     names.dedup();
-    assert_eq!(names, ["copied", "Switch reads", "Delete"]);
+    names
 }
 
 #[test]
