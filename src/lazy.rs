@@ -8,8 +8,8 @@
 //! `src/pages/lab/embedded.rs` and `src/components/panels/animation_files.rs`.
 //! `cargo xtask sizes` checks each chunk's budget.
 //!
-//! `PageKind` keeps figures and other pages out of each other's downloads. *Inspect*, the exercises and the SVG writer arrive
-//! after the diagram is live, and puzzles when one opens. In `index.html`, each style sheet's `data-embeds` says whether a
+//! `PageKind` and the controller's `LabCode` keep figures and other pages out of each other's downloads. *Inspect*, the exercises and the
+//! SVG writer arrive after the diagram is live, and puzzles or one node's view when they open. In `index.html`, each style sheet's `data-embeds` says whether a
 //! `figure` and the `player`, which is any other embed, include it.
 
 use faultscope_catalogue::ChunkLoadError;

@@ -100,8 +100,8 @@ const ATTRIBUTES: &[(&str, &[&str])] = &[
 const CHANGES: &[(&str, &str, &[&str])] = &[
     ("raft", "variant prevote", &["figure", "clip", "own-lesson", "setup"]),
     ("raft", "set seed 7", &["figure", "clip", "own-lesson", "setup", "experiment"]),
-    ("raft", "names a, b, c", WITH_RUN),
-    ("raft", "name n1 a", WITH_RUN),
+    ("raft", "names a, b, c", &["figure", "clip", "own-lesson", "setup"]),
+    ("raft", "name n1 a", &["figure", "clip", "own-lesson", "setup"]),
     ("commit", "look services", WITH_RUN),
     ("raft", "leader n2", WITH_RUN),
     ("raft", "show logs", &["figure"]),
@@ -184,7 +184,7 @@ fn setup_keeps_the_authors_names_and_can_hide_its_answer() {
     let hidden = format!("{named}|hide answer");
     for (block, check, holds) in [
         (named, "says S1; shows can win", true),
-        (addressed, "says S1 repairs", true),
+        (addressed, "says S1 wins; says Rejections", true),
         (&hidden, "shows S3; press reveal; says S1; shows can win", true),
         (&hidden, "shows can win", false),
         (&hidden, "says S1", false),

@@ -69,7 +69,7 @@ fn broken_block_is_an_error() {
         ("lab raft|control write|check do crash.n9; assert any.role = leader", "no node n9"),
         ("lab commit|control press transfer; drop Comit to n4 as Lose it", "did you mean “Commit”?"),
         ("lab raft|start 2s|end 1s", "line 4: the clip’s end must be after its start"),
-        ("run commit:2pc;n2=oslo|setup", "“n2=oslo” does not apply to this kind of block"),
+        ("run commit:2pc;n2=oslo|setup", "This setup ignores “n2”"),
         ("lab raft|theme pink", "light | dark"),
         ("lab 2pc", "unknown lab “2pc”. Did you mean “commit”?"),
         ("run raft:basic&vs=prevot", "did you mean “prevote”?"),

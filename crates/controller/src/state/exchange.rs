@@ -38,14 +38,17 @@ pub(super) fn next(session: &Session, previous: Option<Exchange>) -> Option<Exch
     Some(Exchange { sender, recipient, end_us })
 }
 
-/// Prefers the newest message between the nodes of the `previous` exchange, and then another of its sender's.
+/// Prefers the newest message between the nodes of the `previous` exchange, and then another of its sender's. A reply
+/// whose request is past makes an exchange by itself, but only if no request is on its way.
 fn choose_request(run: &Session, previous: Option<Exchange>) -> Option<&InFlightMessage> {
-    let own = || foreground(run).filter(|it| previous.is_some_and(|last| it.from == last.sender));
+    let requests = || foreground(run).filter(|it| !it.body.is_reply());
+    let own = || requests().filter(|it| previous.is_some_and(|last| it.from == last.sender));
     let continued = own().filter(|it| previous.is_some_and(|last| it.to == last.recipient));
     continued
         .max_by_key(|it| it.id)
         .or_else(|| own().min_by_key(|it| it.id))
-        .or_else(|| foreground(run).min_by_key(|it| it.id))
+        .or_else(|| requests().min_by_key(|it| it.id))
+        .or_else(|| foreground(run).max_by_key(|it| it.arrives_us))
 }
 
 /// Returns the messages in the foreground that are on their way to a running node.

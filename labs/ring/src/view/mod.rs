@@ -149,7 +149,7 @@ impl LabView for RingModel {
     }
 
     /// Styles a message, with its key in the colour of the server involved. Acknowledgements are background traffic, and
-    /// so are views. Those that end a phase of a change have names, for the lessons that watch them.
+    /// so are views. Those that switch reads or make a server delete keys have names, for the lessons that watch them.
     fn message_style(
         &self,
         world: World<'_>,
@@ -222,7 +222,7 @@ impl LabView for RingModel {
             Message::RingViewAck { view, copied: true }
                 if is_source_of_keys(world, sent.from, *view) && !world.is_manual() =>
             {
-                handing_over(strings::KEYS_COPIED)
+                MessageStyle::labeled(strings::KEYS_COPIED.get(wording.lang))
             }
             Message::WrongOwner { .. } => MessageStyle::labeled(strings::OWNERS_CHANGED.get(wording.lang)),
             Message::Missing { .. } => MessageStyle::labeled(strings::message(message, true, wording)),

@@ -611,13 +611,13 @@ fn disc_that_is_too_small_for_its_position_has_a_name() {
 }
 
 #[test]
-fn messages_that_end_the_phases_of_a_change_are_named_only_while_watched() {
+fn views_that_end_the_phases_of_a_change_are_named_only_while_watched() {
     // With so few keys, the coordinator does not repeat a view, and so gets each report once.
     let spec = "ring:ring;r1;s1;replication_factor=1;join_after_us=0;leave_after_us=0;reads=none;keys=12;\
                 @20000do.n3.leave";
-    assert_eq!(phase_messages(session_at(&LAB, spec, 0)), [""; 0]);
+    assert_eq!(phase_messages(session_at(&LAB, spec, 0)), ["copied"]);
     let mut watched = session_at(&LAB, spec, 0);
-    let kinds = ["RingView", "RingViewAck"].map(str::to_owned).to_vec();
+    let kinds = vec!["RingView".to_owned()];
     watched.set_focus(Focus { watched_types: kinds, ..Focus::default() });
     assert_eq!(phase_messages(watched), ["copied", "Switch reads", "Delete"]);
 }
