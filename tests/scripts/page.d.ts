@@ -55,6 +55,7 @@ interface EmbedState {
   timeUs: number;
   paused: boolean;
   ended: boolean;
+  hasExchange?: boolean;
   clipUs: number | null;
   speed: number | null;
   nodeColors: Record<string, string> | null;

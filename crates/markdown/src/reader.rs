@@ -4,7 +4,7 @@ mod experiment;
 mod figure;
 mod lesson;
 mod marks;
-pub(crate) mod setup;
+mod setup;
 mod subject;
 
 use std::rc::Rc;
@@ -17,6 +17,7 @@ pub use self::figure::FigurePage;
 use self::lesson::LessonPage;
 pub use self::subject::Failure;
 use self::subject::{Subject, contains_words};
+use crate::still::open_setup;
 use crate::{BlockContent, FencedBlock, split_attribute};
 
 /// Looks for the mistakes that only the page's controller finds, in a setup or a comparison.
@@ -65,7 +66,7 @@ fn open(block: &FencedBlock) -> Result<Box<dyn Subject>, String> {
     Ok(match &block.content {
         BlockContent::Figure(figure) => Box::new(FigurePage::new(figure.clone())?),
         BlockContent::Lesson { source, .. } => Box::new(LessonPage::new(block, source)?),
-        BlockContent::Setup(lab, setup) => Box::new(setup::open(lab, setup)?),
+        BlockContent::Setup(lab, setup) => Box::new(open_setup(lab, setup)?),
         BlockContent::Experiment(plan) => Box::new(ChartPage::new(plan.clone())?),
         BlockContent::Run(_) => {
             return Err("a clip has no checks; write it as a lesson with “assert” lines".to_owned());

@@ -1,6 +1,7 @@
 //! Draws what a block shows before its reader acts.
 
 use faultscope_catalogue as catalogue;
+use faultscope_controller::setup::{SetupForm, block_fragment, lab_id};
 use faultscope_framework::analysis::experiment::{ExperimentError, ExperimentRun, Report, chart};
 use faultscope_framework::run::opening;
 use faultscope_framework::run::session::Session;
@@ -16,7 +17,6 @@ use faultscope_scene::Scene;
 use rayon::iter::{IntoParallelIterator, ParallelIterator};
 
 use crate::block::{BlockContent, FencedBlock};
-use crate::reader::setup;
 
 /// The most steps that are simulated to reach a clip's start, as in an embed.
 const MAX_START_STEPS: u64 = 200_000;
@@ -30,6 +30,14 @@ const MIN_WIDTH_PX: f64 = 320.0;
 pub fn stills<const N: usize>(block: &str, lang: Lang, sizes: [(f64, f64); N]) -> Result<[Scene; N], String> {
     let no_files = |path: &str| Err(format!("cannot read {path} here; write its steps in the block"));
     FencedBlock::read("block", 0, block, &no_files)?.stills(lang, sizes)
+}
+
+/// Opens a setup in the page's own form, with its answer complete.
+pub(crate) fn open_setup(lab: &'static Lab, block: &SetupBlock) -> Result<SetupForm, String> {
+    let fragment = block_fragment(block, None);
+    lab_id(&fragment)
+        .and_then(|_| SetupForm::open(lab, &fragment)?.finish())
+        .map_err(|what| what.get(Lang::En).to_owned())
 }
 
 impl FencedBlock {
@@ -97,7 +105,7 @@ impl FencedBlock {
         lang: Lang,
         widths: [f64; N],
     ) -> Result<[Drawing; N], String> {
-        let form = setup::open(lab, block).map_err(|what| self.error_at("setup", &what))?;
+        let form = open_setup(lab, block).map_err(|what| self.error_at("setup", &what))?;
         Ok(widths.map(|width| form.draw(lang, width)))
     }
 

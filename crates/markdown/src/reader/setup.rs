@@ -1,11 +1,9 @@
 //! Uses a setup through the page's own form.
 
-use faultscope_controller::setup::{SetupForm, block_fragment, lab_id};
+use faultscope_controller::setup::SetupForm;
 use faultscope_core::NodeId;
 use faultscope_framework::run::names::NodeNames;
-use faultscope_lab::Lab;
 use faultscope_lab::i18n::Lang;
-use faultscope_lesson::block::SetupBlock;
 use faultscope_practice::setup::{Drawing, Edit, Field, FieldKind};
 use faultscope_scene::HitTarget;
 
@@ -14,13 +12,6 @@ use super::subject::{Failure, PICTURE_SIZE, Subject, View, choose};
 
 /// The distance by which a mark's outline may exceed its area, in pixels.
 const OUTLINE_PX: f64 = 2.0;
-
-pub(crate) fn open(lab: &'static Lab, block: &SetupBlock) -> Result<SetupForm, String> {
-    let fragment = block_fragment(block, None);
-    lab_id(&fragment)
-        .and_then(|_| SetupForm::open(lab, &fragment)?.finish())
-        .map_err(|what| what.get(Lang::En).to_owned())
-}
 
 /// Draws the picture, in which the marks within a server's area belong to that server.
 fn draw(form: &SetupForm) -> Drawing {
