@@ -75,10 +75,11 @@ fn slider_and_text_field_keep_the_time() {
     let (mut page, session) = open_scenario(faultscope_catalogue::lab("ring").unwrap());
     let (before_us, history_length) = (now_us(&mut page), page.eval("history.length"));
     let controls = controls(&session);
-    for control in controls.iter().filter(|control| !matches!(control.kind, ControlKind::Button(_))) {
+    let inputs = controls.iter().filter(|control| !matches!(control.kind, ControlKind::Button(_)));
+    for (index, control) in inputs.enumerate() {
         let expected = match &control.kind {
             ControlKind::Slider { key, stops } => {
-                page.eval("document.querySelector('.direct-controls [type=range]').focus()");
+                page.eval(&format!("document.querySelectorAll('.direct-controls input')[{index}].focus()"));
                 page.key("End");
                 format!("{key}={}", stops.last().unwrap())
             }
@@ -94,7 +95,7 @@ fn slider_and_text_field_keep_the_time() {
         wait_for_url(&mut page, &expected, true);
         page.wait_for(&format!("document.querySelector('.app').dataset.nowUs === '{before_us}'"));
     }
-    assert_eq!(page.eval("document.querySelectorAll('.direct-controls input').length"), 2);
+    assert_eq!(page.eval("document.querySelectorAll('.direct-controls input').length"), 3);
     assert_eq!(page.eval("history.length"), history_length);
     page.finish();
 }

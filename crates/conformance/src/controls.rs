@@ -24,7 +24,8 @@ pub fn controls_apply_and_go_into_the_link(lab: &'static Lab) {
             controls(session).iter().map(|control| discriminant(&control.kind)).collect::<Vec<_>>()
         };
         let initial = kinds(&session);
-        let max = 4 + usize::from(controls(&session).iter().position(Control::is_heal) == Some(4));
+        let may_be_fifth = |control: &Control| control.is_heal() || control.id == "replicas";
+        let max = 4 + usize::from(controls(&session).get(4).is_some_and(may_be_fifth));
         assert!((2..=max).contains(&initial.len()), "{spec} has {} controls", initial.len());
         let mut enabled = 0;
         for at_us in [400_000, 1_500_000] {

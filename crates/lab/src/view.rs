@@ -170,7 +170,7 @@ pub trait LabView: LabModel {
         None
     }
 
-    /// Returns the two to four direct controls, not counting a final *Heal*. Their number and kinds must not change
+    /// Returns the two to four direct controls, not counting a final *Heal* or `replicas`. Their number and kinds must not change
     /// during a run.
     fn controls(&self, world: TypedWorld<'_, Self::Machine>, settings: &Settings) -> Vec<Control> {
         let _ = (world, settings);

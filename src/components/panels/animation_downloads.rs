@@ -20,7 +20,7 @@ use crate::state::preferences;
 pub(super) enum Subject {
     /// A time window of a run, which is `None` while its fields are invalid.
     Run(SessionHandle, Option<TimeWindow>),
-    Lesson(Lesson),
+    Lesson(Box<Lesson>),
 }
 
 /// Properties of [`AnimationDownloads`].

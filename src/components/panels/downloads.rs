@@ -106,7 +106,7 @@ pub(super) fn LessonDownloads(props: &LessonDownloadsProps) -> Html {
                 </div>
             }
             <AnimationDownloads labels={(svg.label(), strings::LESSON_ANIMATION_HELP)} svg_id={svg.file_info().0}
-                svg_name={svg.file_name(&props.lesson)} subject={Subject::Lesson(props.lesson.clone())} site_url={site_url()} {lang} />
+                svg_name={svg.file_name(&props.lesson)} subject={Subject::Lesson(Box::new(props.lesson.clone()))} site_url={site_url()} {lang} />
             <p class="error-text" role="alert">{ (*error_text).clone() }</p>
         </div>
     }

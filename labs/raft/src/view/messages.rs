@@ -23,11 +23,11 @@ pub(super) fn style(world: World<'_>, sent: InFlight<'_, Message>, wording: Word
     let named = || MessageStyle::labeled(faultscope_core::Message::name(message));
     let style = match *message {
         Message::RequestVote { term, .. } if is_contested(world, term) => {
-            named().with_symbol("?").with_payload(Chip::new(from.to_string(), Tint::Epoch(term)))
+            named().with_symbol("?").with_payload(Chip::new(wording.value(&from), Tint::Epoch(term)))
         }
         Message::RequestVote { .. } => named().with_symbol("?"),
         Message::RequestVoteReply { term, vote_granted: true, .. } if is_contested(world, term) => {
-            localized(strings::VOTE).with_payload(Chip::new(to.to_string(), Tint::Epoch(term)))
+            localized(strings::VOTE).with_payload(Chip::new(wording.value(&to), Tint::Epoch(term)))
         }
         Message::PreVote { .. } => named().with_symbol("P?"),
         Message::RequestVoteReply { vote_granted: true, .. } => localized(strings::VOTE),

@@ -193,7 +193,10 @@ impl RingGeometry {
         let [from, to, below] =
             [0.0, 6.0, 14.0].map(|depth| self.center.polar(self.radius - self.width / 2.0 - depth, 0.0));
         let label = Rect::from_center(below, 12.0, 14.0);
-        if diagram.is_free(label) {
+        // A line is interrupted for a label, but an arrowhead cannot be.
+        let is_arrowhead =
+            |mark: &Mark| mark.style.fill == Some(ColorToken::Accent) && mark.bounds().intersects(label);
+        if diagram.is_free(label) && !diagram.scene.layer(Layer::Links).iter().any(is_arrowhead) {
             diagram.widgets(None).behind().pen().line(from, to, Style::stroke(ColorToken::Ink, 1.5));
             diagram.widgets(None).text(label, "0", font::CAPTION.middle(), ColorToken::InkSoft);
         }
