@@ -1,5 +1,7 @@
 //! The stand-in for a component whose code has yet to load.
 
+use gloo::events::EventListener;
+
 use super::error_card::{LoadFailure, load_failure_card};
 use crate::platform::lazy_code::Load;
 use crate::prelude::*;
@@ -15,7 +17,7 @@ pub(crate) struct ChunkLoaderProps {
     pub(crate) content: Option<Callback<(), Option<Html>>>,
 }
 
-/// Loads a chunk and sends [`Intent::PanelLoaded`], or shows an error card with a retry button.
+/// Loads a chunk and sends [`Intent::PanelLoaded`], or shows an error card with a retry button. It also tries again when the connection returns.
 #[component]
 pub(crate) fn ChunkLoader(props: &ChunkLoaderProps) -> Html {
     let load_error = use_state(|| None::<LoadFailure>);
@@ -38,7 +40,11 @@ pub(crate) fn ChunkLoader(props: &ChunkLoaderProps) -> Html {
         });
     });
     let start = load.clone();
-    use_effect_with(code, move |_| start.emit(()));
+    use_effect_with(code, move |_| {
+        start.emit(());
+        let listener = EventListener::new(&gloo::utils::window(), "online", move |_| start.emit(()));
+        move || drop(listener)
+    });
     match (props.content.as_ref().and_then(|content| content.emit(())), *load_error) {
         (Some(content), _) => content,
         (None, None) => Html::default(),

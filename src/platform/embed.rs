@@ -22,18 +22,14 @@ pub(crate) fn request_lesson(id: &str) {
     }
 }
 
-/// Takes the lesson requested in the URL, so that it applies only to the first run opened.
+/// Returns the lesson that the fragment names, or else takes the one that has been [requested](request_lesson), so that it applies only
+/// to the first run opened.
 pub(crate) fn take_requested_lesson() -> Option<String> {
     let root = root()?;
-    if let Some((lab, lesson)) = route::current().lesson() {
-        request_lesson(lesson);
-        // The request must not apply again to the next run that is opened.
-        route::replace_fragment(lab);
-    }
-    let lesson = root.get_attribute("data-lesson")?;
-    // Removing an existing attribute cannot fail.
+    let requested = root.get_attribute("data-lesson");
+    // Removing an attribute with a valid name cannot fail.
     let _ = root.remove_attribute("data-lesson");
-    Some(lesson)
+    route::current().lesson().map(|(_, lesson)| lesson.to_owned()).or(requested)
 }
 
 /// Returns whether the host page has scrolled this frame out of view or hidden it.

@@ -8,6 +8,7 @@ use crate::prelude::*;
 checks![
     Once(typing_writes_the_address_once_and_a_fresh_page_shows_the_case),
     Once(pending_fault_outlasts_a_visit_to_the_lessons),
+    Once(address_names_a_lesson_while_that_loads),
     Once(recap_leads_to_a_skipped_exercise),
     Once(choices_within_a_tab_reach_a_fresh_page),
     Once(moves_in_the_home_figure_reach_a_fresh_page),
@@ -58,6 +59,16 @@ fn pending_fault_outlasts_a_visit_to_the_lessons() {
     page.fast_forward_until(
         "document.querySelector('.narrator')?.textContent.includes('You crashed the coordinator')",
     );
+    page.finish();
+}
+
+fn address_names_a_lesson_while_that_loads() {
+    let link = "#raft/two-leaders";
+    let record = "window.written = [];
+        history.replaceState = (...args) => (written.push(args[2]), History.prototype.replaceState.apply(history, args));";
+    let mut page = Page::open_with_script(link, View::DESKTOP, record);
+    page.wait_for("written.length > 0");
+    assert_eq!(page.eval(&format!("written.filter(it => !it.startsWith('{link}'))")), json!([]));
     page.finish();
 }
 

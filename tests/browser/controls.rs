@@ -34,9 +34,9 @@ fn button_applies_its_actions_and_plays(lab: &'static Lab) {
     });
     let (index, (control, _)) = buttons.enumerate().find(|(_, (_, actions))| !actions.is_empty()).unwrap();
     // A fault's button may also make requests, and wait for its moment.
-    let script = Script::parse(faultscope_catalogue::narrator_text(lab)).unwrap();
+    let script = std::sync::Arc::new(Script::parse(faultscope_catalogue::narrator_text(lab)).unwrap());
     let story = Story::new(&script, &MoveLog::default(), &session, &|_| false);
-    let plan = script.plan_press(&session, control, story.next_stop(&session).is_none());
+    let plan = script.plan_press(&session, control, story.next_stop(&session).is_none()).finish();
     assert!(!plan.is_empty(), "the button should act");
     for planned in plan {
         session.go_to(planned.position, u64::MAX);

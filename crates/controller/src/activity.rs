@@ -92,12 +92,18 @@ pub trait Activity {
         false
     }
 
-    /// Returns whether a forecast needs further [slices](Self::work).
+    /// Returns the index of the button whose press waits for the activity's [work](Self::work), if any. Other inputs then wait too,
+    /// and [`Input::ResumePress`] follows the last slice.
+    fn pending_press(&self) -> Option<usize> {
+        None
+    }
+
+    /// Returns whether a forecast or a plan needs further [slices](Self::work).
     fn has_work(&self, state: &SharedState) -> bool {
         state.moves.narrated.is_forecasting()
     }
 
-    /// Continues a forecast for a bounded number of steps.
+    /// Continues it for a bounded number of steps.
     fn work(&mut self, state: &mut SharedState) {
         if let Some(code) = state.narrator_code {
             (code.forecast_slice)(&mut state.moves.narrated);
@@ -159,7 +165,7 @@ pub enum Event<'a> {
 pub enum FrameUse {
     /// Playback advances.
     Playback,
-    /// Playback waits for a forecast, which decides its pace.
+    /// Playback waits for a plan, or for a forecast, which decides its pace.
     Wait,
     /// The activity has used it for a search.
     Search {

@@ -21,6 +21,7 @@ mod publish;
 pub mod script_api;
 
 use std::any::Any;
+use std::collections::VecDeque;
 use std::rc::Rc;
 
 use faultscope_framework::render::diagram::{Board, TextView};
@@ -68,6 +69,8 @@ pub struct Controller {
     is_loaded_activity: bool,
     /// Whether the page has been asked for a slice that has not yet come.
     is_slice_pending: bool,
+    /// The inputs that have come while a press was pending, oldest first. Nothing then depends on the speed of the slices.
+    waiting_inputs: VecDeque<Input>,
     /// Empty for a figure, which never changes its activity, and so does not download the others.
     registrations: &'static [Registration],
 }
@@ -114,6 +117,7 @@ impl Controller {
             activity_id: "",
             is_loaded_activity: false,
             is_slice_pending: false,
+            waiting_inputs: VecDeque::new(),
             registrations: &[],
         }
     }
@@ -121,6 +125,7 @@ impl Controller {
     /// Displays the run that the URL names, with the lesson, panels and comparison of its link.
     /// `requested_lesson` is the id of a lesson to start if the link has none.
     pub fn open(&mut self, run: SessionHandle, requested_lesson: Option<&str>) -> Vec<Effect> {
+        self.finish_pending_press();
         let before = self.snapshot();
         let state = &mut self.state;
         state.run.handle = run;
@@ -180,33 +185,58 @@ impl Controller {
 
     /// Handles an input and returns what the page must do.
     pub fn handle(&mut self, input: Input) -> Vec<Effect> {
-        if input == Input::Slice {
-            self.run_slice();
-        } else {
-            self.process(input);
+        match input {
+            Input::Slice => {
+                self.is_slice_pending = false;
+                self.run_slice();
+            }
+            Input::Frame(_) | Input::RefreshPanels => self.process(input),
+            _ if self.pending_press().is_some() => self.waiting_inputs.push_back(input),
+            _ => self.process(input),
         }
         self.take_effects()
     }
 
     /// Continues the activity's work, or else the preparation of the link.
     fn run_slice(&mut self) {
-        self.is_slice_pending = false;
         if self.activity.has_work(&self.state) {
             self.activity.work(&mut self.state);
             // Only the last slice changes what is shown.
             if !self.activity.has_work(&self.state) {
                 self.process(Input::Slice);
             }
-        } else if self.is_link_due() {
-            self.state.run.handle.write(|session| session.prepare_link(session.step_budget(SLICE_STEPS)));
+        } else if let Some(run) = self.run_with_due_link() {
+            run.write(|session| session.prepare_link(session.step_budget(SLICE_STEPS)));
+            // A figure's saved state has lacked its fingerprint so far.
+            if self.run_with_due_link().is_none() && self.saved_state().is_some() {
+                self.state.effects.extend([Effect::ScheduleUrlUpdate, Effect::Render]);
+            }
+        }
+        if self.pending_press().is_some() && !self.activity.has_work(&self.state) {
+            self.process(Input::ResumePress);
+        }
+        while self.pending_press().is_none()
+            && let Some(input) = self.waiting_inputs.pop_front()
+        {
+            self.process(input);
         }
     }
 
-    /// Returns whether the address will need steps of *Play*'s run that have not been simulated. That could take several frames.
-    fn is_link_due(&self) -> bool {
-        self.state.shows_play_panel()
-            && self.state.opening.is_none()
-            && !self.state.run.read().is_link_prepared()
+    /// Runs the remaining slices of a pending press at once, before a request that cannot wait.
+    fn finish_pending_press(&mut self) {
+        while self.pending_press().is_some() {
+            self.run_slice();
+        }
+    }
+
+    /// Returns the run of *Play* or a figure whose link will need steps that have not been simulated. That could take several frames.
+    fn run_with_due_link(&self) -> Option<&SessionHandle> {
+        let state = &self.state;
+        let is_linked = state.is_figure || (state.shows_play_panel() && state.opening.is_none());
+        let second = state.comparison.as_ref().filter(|_| state.is_figure).map(|second| &second.handle);
+        std::iter::once(&state.run.handle)
+            .chain(second)
+            .find(|run| is_linked && !run.read().is_link_prepared())
     }
 
     fn process(&mut self, input: Input) {
@@ -236,12 +266,12 @@ impl Controller {
             Input::DragNode { node, is_far } => gestures::on_node_drag(activity, state, node, is_far),
             Input::NarratorLoaded(lab, text) => state.on_narrator_loaded(lab, text.as_deref()),
             Input::SetupOpened { starts_playback } => self.on_setup_opened(starts_playback),
-            Input::Blurred => state.lesson.links_playing_step = true,
+            Input::Blurred => state.link_present_moment(),
             Input::DismissNotice => state.notice = None,
             Input::LessonFailed(message) => state.lesson.state = LessonState::Failed(message),
             Input::Slice | Input::VisibilityChanged | Input::RefreshPanels => {}
             // The activity that asked for these has been closed since.
-            Input::HintFound(_) | Input::LessonLoaded(..) => {}
+            Input::HintFound(_) | Input::LessonLoaded(..) | Input::ResumePress => {}
         }
         self.state.cancel_interrupted_loading();
         self.publish(&before, cause);
@@ -278,7 +308,7 @@ impl Controller {
         if let Some((id, text)) = self.state.lesson.available_text.take() {
             self.process(Input::LessonLoaded(id, Ok(text)));
         }
-        let has_work = self.activity.has_work(&self.state) || self.is_link_due();
+        let has_work = self.activity.has_work(&self.state) || self.run_with_due_link().is_some();
         if has_work && !std::mem::replace(&mut self.is_slice_pending, true) {
             self.state.effects.push(Effect::RequestSlice);
         }
@@ -288,6 +318,11 @@ impl Controller {
     /// Returns the id with which the open activity is [registered](crate::activities). A figure's is empty.
     pub const fn activity_id(&self) -> &'static str {
         self.activity_id
+    }
+
+    /// Returns the index of the button that has been pressed, while slices have yet to find its moves.
+    pub fn pending_press(&self) -> Option<usize> {
+        self.activity.pending_press()
     }
 
     /// Returns the content of the open activity's panel, if it is a `T`.

@@ -44,8 +44,10 @@ pub enum Input {
     DismissNotice,
     /// An animation frame, with its timestamp in milliseconds. Only frames advance playback.
     Frame(f64),
-    /// The turn of the next slice of a forecast.
+    /// The turn of the next slice of a forecast or a plan.
     Slice,
+    /// The slices for which a [pending press](crate::Controller::pending_press) has waited are done. The controller sends this itself.
+    ResumePress,
     /// [`Environment::is_hidden`] has changed.
     VisibilityChanged,
     /// The window has lost the focus, as it does when the user turns to the address bar.

@@ -12,7 +12,9 @@ use faultscope_framework::run::session::Session;
 use faultscope_lab::i18n::{Lang, fill};
 use faultscope_lab::{Variant, VariantInfo};
 use faultscope_lesson::LessonError;
-use faultscope_lesson::narrator::{NarratedRun, Remark, RemarkKind, Script, Story, Telling, Traffic};
+use faultscope_lesson::narrator::{
+    Job, NarratedRun, PlannedMove, Remark, RemarkKind, Script, Story, Telling, Traffic,
+};
 
 use crate::notice::{NoticeAction, counterexample_actions};
 use crate::progress::CompletedLessons;
@@ -93,28 +95,24 @@ pub(crate) struct NarratorCode {
     pub(crate) update: fn(&mut Narrator, &mut NarratedRun, &Session, bool, Lang) -> bool,
     pub(crate) forecast_slice: fn(&mut NarratedRun),
     /// A figure plans its presses itself, and has none.
-    pub(crate) presses: Option<PressCode>,
+    pub(crate) plan_press: Option<PlanPress>,
 }
 
-/// The functions that plan a press in *Play*.
-#[derive(Clone, Copy, Debug)]
-pub(crate) struct PressCode {
-    pub(crate) prepare: fn(&mut NarratedRun, &Script, &Session, usize, Lang) -> bool,
-    pub(crate) press: fn(&mut NarratedRun, &Script, &Session, usize, u64) -> bool,
-}
+/// The signature of [`NarratedRun::plan_press`].
+type PlanPress = fn(&NarratedRun, &Arc<Script>, &Session, usize) -> Job<Vec<PlannedMove>>;
 
 /// The code of *Play*. On the web, whatever refers to it must download it.
 pub(crate) static PLAY_NARRATOR: NarratorCode = NarratorCode {
     update: Narrator::update_play,
     forecast_slice: NarratedRun::forecast_slice,
-    presses: Some(PressCode { prepare: NarratedRun::prepare_press, press: NarratedRun::press }),
+    plan_press: Some(NarratedRun::plan_press),
 };
 
 /// The code of a figure, which has no challenges or suggestions.
 pub(crate) static FIGURE_NARRATOR: NarratorCode = NarratorCode {
     update: Narrator::update_figure,
     forecast_slice: NarratedRun::forecast_slice,
-    presses: None,
+    plan_press: None,
 };
 
 /// The narrator of one lab.

@@ -44,7 +44,7 @@ pub use self::error::BlockError;
 use self::error::Line;
 pub use self::exercise::exercise_step;
 pub use self::experiment::{ExperimentPlan, TRIALS_KEY};
-pub use self::figure::{Figure, ShownControl};
+pub use self::figure::{Figure, FigurePlan, ShownControl};
 pub use self::kind::BlockKind;
 pub use self::lines::{Block, CHECK_KEYWORD, DISPLAY_ATTRIBUTES, RUN_ATTRIBUTES};
 pub use self::run::{SEED_KEY, listed_servers, role_name};
@@ -52,7 +52,7 @@ pub use self::setup::SetupBlock;
 pub use self::writer::write_figure;
 use crate::language::moves::{Actor, Instruction, InstructionContext, Scope, has_effect};
 use crate::language::perspective::{self, PerspectiveLine};
-use crate::narrator::{Script, Story, plan};
+use crate::narrator::{Script, Story, go_past};
 use crate::{LessonErrorKind, MAX_UNTIL_STEPS, strings};
 
 /// The value of an `advance` line, and the fact of a clip's [view](Session::view) that records it.
@@ -175,7 +175,7 @@ impl Actor for Prologue<'_> {
 
     fn play_until(&mut self, predicate: &Predicate) -> Option<Option<NodeId>> {
         let node = self.0.play_until(predicate)?;
-        plan::go_past(self.0, self.0.cursor_position());
+        go_past(self.0);
         self.0.discard_future();
         Some(node)
     }

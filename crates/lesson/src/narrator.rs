@@ -32,9 +32,11 @@ mod event;
 mod forecast;
 mod general;
 mod judge;
+mod moment;
 mod narrated_run;
 mod numbers;
 pub(super) mod plan;
+pub(super) mod planner;
 mod quoted_setting;
 mod random_moves;
 mod remark;
@@ -42,28 +44,29 @@ pub mod reopen;
 mod retarget;
 mod script;
 mod situation;
-mod slices;
+pub(super) mod slices;
 mod start;
 mod story;
 mod told_moves;
 mod words;
 
 use faultscope_core::NodeId;
-use faultscope_framework::run::buttons;
 use faultscope_framework::run::move_log::applied_actions;
-use faultscope_framework::run::session::{CursorPosition, Session};
+use faultscope_framework::run::session::Session;
 use faultscope_lab::control::ControlKind;
 use faultscope_lab::i18n::Lang;
 
 pub use self::answer::Presentation;
 use self::condition::Role;
 pub use self::control::control_ids;
-pub use self::narrated_run::{NarratedRun, Refusal, SLICE_STEPS, Telling};
-pub use self::plan::PlannedMove;
+pub(super) use self::moment::go_past;
+pub use self::narrated_run::{NarratedRun, Refusal, Telling};
+pub use self::planner::PlannedMove;
 use self::remark::Voice;
 pub use self::remark::{Remark, RemarkKind};
 pub use self::retarget::retargeted_spec;
 pub use self::script::{Challenge, Script};
+pub use self::slices::{Job, SLICE_STEPS};
 pub use self::start::Traffic;
 pub(super) use self::start::open_leniently;
 pub use self::story::Story;
@@ -89,15 +92,6 @@ impl Script {
         let voice = Voice { script: self, session, lang };
         let (remark, _) = voice.first_remark(RemarkKind::Situation, self.lines(Role::Situation, session))?;
         Some(remark)
-    }
-
-    /// Returns the position at which a press of the button at `index` acts, or `None` if it is refused. That is the cursor's,
-    /// or else the first at which the button can act, unless the script has a condition under which it cannot.
-    fn press_position(&self, session: &Session, index: usize) -> Option<CursorPosition> {
-        let number = self.refusal(session, index, Lang::En).and_then(|it| it.line);
-        let is_explained =
-            self.line(Role::Refusal, number, session).is_some_and(|line| !line.conditions.is_empty());
-        if is_explained { None } else { buttons::ready_position(session, index) }
     }
 
     /// Returns why the button at `index` cannot act at the session's cursor, or `None` if it can.

@@ -53,8 +53,17 @@ pub(super) fn execute(
         GradeFormat::Csv => write!(out, "{}", book.to_csv(args.lang.into()))?,
         GradeFormat::Text => write_lines(&book, args, out)?,
     }
-    eprintln!("faultscope: {} graded, {} refused", book.rows.len(), book.refused.len());
+    let refused = book.refused.iter().filter(|it| result_of(&it.error) == REFUSED).count();
+    eprintln!("faultscope: {} graded, {refused} refused", book.rows.len());
     Ok(CliOutcome::Passed)
+}
+
+/// The result of a file of which nothing counts.
+const REFUSED: &str = "refused";
+
+/// Returns the result of a file that has no row of its own.
+const fn result_of(error: &Error) -> &'static str {
+    if matches!(error, Error::Combined(..)) { "combined" } else { REFUSED }
 }
 
 fn write_lines(book: &Gradebook, args: &GradeArgs, out: &mut dyn Write) -> io::Result<()> {
@@ -75,11 +84,11 @@ fn write_lines(book: &Gradebook, args: &GradeArgs, out: &mut dyn Write) -> io::R
         }
     }
     for RefusedFile { file, error } in &book.refused {
-        let reason = error.message(lang);
+        let (result, reason) = (result_of(error), error.message(lang));
         if args.json {
-            writeln!(out, "{}", json!({"name": "", "file": file, "result": "refused", "reason": reason}))?;
+            writeln!(out, "{}", json!({"name": "", "file": file, "result": result, "reason": reason}))?;
         } else {
-            writeln!(out, "-\trefused\t{}", tab_separated(&[file, &reason]))?;
+            writeln!(out, "-\t{result}\t{}", tab_separated(&[file, &reason]))?;
         }
     }
     Ok(())

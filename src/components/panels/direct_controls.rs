@@ -6,6 +6,7 @@ use faultscope_lab::schema::{SettingValue, Unit};
 use faultscope_lab::text_setting::on_one_line;
 use faultscope_lab::units::format_scaled;
 use faultscope_lesson::block::ShownControl;
+use faultscope_lesson::narrator::control_ids;
 
 use super::PanelProps;
 use crate::prelude::*;
@@ -23,6 +24,9 @@ pub(crate) struct DirectControlsProps {
     /// The index of the button that the narrator suggests.
     #[prop_or_default]
     pub suggested: Option<usize>,
+    /// The index of the button whose press is still being planned.
+    #[prop_or_default]
+    pub pending: Option<usize>,
     /// The controls of a figure, which replace the lab's.
     #[prop_or_default]
     pub of_figure: Option<Vec<ShownControl>>,
@@ -36,13 +40,16 @@ pub(crate) fn DirectControls(props: &DirectControlsProps) -> Html {
     let draft = use_state(|| None::<(usize, String)>);
     let session = panel.handle.read();
     let controls = session.variant().controls(session.world(), session.settings());
+    // A fault's button that has turned into its repair would tell of the fault.
+    let uncovered_ids = session.perspective().seen_by.map(|_| control_ids(&session));
     let is_shown = |(index, control): &(usize, Control)| {
-        indexes.as_ref().is_none_or(|indexes| indexes.contains(index))
+        uncovered_ids.as_ref().is_none_or(|ids| ids.iter().any(|id| id == control.id))
+            && indexes.as_ref().is_none_or(|indexes| indexes.contains(index))
             && only.as_ref().is_none_or(|keys| keys.iter().any(|key| control.setting_key() == Some(key)))
     };
     let show = |(index, Control { label, kind, .. })| {
         let label = session.with_custom_names(label.get(panel.lang), panel.lang);
-        ShownControl { index, label, kind, is_repair: false, is_waiting: false }
+        ShownControl { index, label, kind, is_repair: false, is_waiting: props.pending == Some(index) }
     };
     let shown = props
         .of_figure

@@ -27,6 +27,8 @@ pub(crate) struct PlayProps {
     pub switches: Vec<ActivitySwitch>,
     /// What releasing the dragged node would do. It covers the narrator, so that the diagram keeps its size.
     pub drop_preview: Option<String>,
+    /// The index of the button whose press is still being planned.
+    pub pending_press: Option<usize>,
     pub is_small: bool,
     pub is_inspecting: bool,
 }
@@ -43,7 +45,7 @@ pub(crate) struct ActivitySwitch {
 /// actions, and has the rest in sheets.
 #[component]
 pub(crate) fn PlayPanel(props: &PlayProps) -> Html {
-    let PlayProps { panel, view, drop_preview, is_small, is_inspecting, switches } = props;
+    let PlayProps { panel, view, drop_preview, pending_press, is_small, is_inspecting, switches } = props;
     let lang = panel.lang;
     let is_folded = *is_small || *is_inspecting;
     let commentary = use_node_ref();
@@ -82,7 +84,7 @@ pub(crate) fn PlayPanel(props: &PlayProps) -> Html {
             if is_folded {
                 { folded_controls(props) }
             } else {
-                <DirectControls panel={panel.clone()} suggested={view.suggested_control} />
+                <DirectControls panel={panel.clone()} suggested={view.suggested_control} pending={*pending_press} />
                 <div class="play-options">{ options(view, switches, panel) }</div>
             }
             if !*is_inspecting && !view.challenges.is_empty() { { challenges(view, panel, is_folded) } }
@@ -111,7 +113,9 @@ fn history(view: &NarratorView, panel: &PanelProps) -> Html {
 }
 
 /// Renders the row of actions, and the sheet with all other controls. The sheet covers the sentence, so it has the history.
-fn folded_controls(PlayProps { panel, view, switches, is_inspecting, .. }: &PlayProps) -> Html {
+fn folded_controls(
+    PlayProps { panel, view, switches, pending_press, is_inspecting, .. }: &PlayProps,
+) -> Html {
     let lang = panel.lang;
     let suggested = view.suggested_control;
     let session = panel.handle.read();
@@ -120,12 +124,12 @@ fn folded_controls(PlayProps { panel, view, switches, is_inspecting, .. }: &Play
     let inspect = panel.on_intent.reform(|_: MouseEvent| Intent::SetViewMode(ViewMode::Inspect));
     html! {
         <div class="action-row">
-            <DirectControls panel={panel.clone()} {suggested} indexes={row} />
+            <DirectControls panel={panel.clone()} {suggested} pending={*pending_press} indexes={row} />
             <Menu class={classes!("more-controls", has_suggestion.then_some("suggested"))} trigger={icon(Icon::More)}
                 name={strings::MORE_CONTROLS.get(lang)}>
                 { history(view, panel) }
                 <p class="note advice">{ view.aside().unwrap_or_default() }</p>
-                <DirectControls panel={panel.clone()} {suggested} indexes={rest} />
+                <DirectControls panel={panel.clone()} {suggested} pending={*pending_press} indexes={rest} />
                 <div class="play-options">
                     { variant_button(panel) }
                     { options(view, switches, panel) }

@@ -208,6 +208,7 @@ impl Views for Panels {
                     view: page.controller.state.narrator_view(),
                     switches: page.activity_switches(),
                     drop_preview: page.diagrams.show_drop_preview(),
+                    pending_press: page.controller.pending_press(),
                     is_small: page.screen_class == ScreenClass::Phone,
                     is_inspecting: page.controller.state.is_inspecting(),
                 };

@@ -22,6 +22,7 @@ use faultscope_lab::interaction::Interaction;
 use faultscope_lesson::block::{Figure, ShownControl};
 use faultscope_lesson::narrator::{NarratedRun, Refusal, Remark, reopen};
 
+use self::press::PendingPress;
 use self::saved_state::FirstFrame;
 use self::second_run::SecondRun;
 use super::{narration, pacing};
@@ -29,6 +30,7 @@ use crate::activity::{Activity, Event, FrameUse, PanelChange};
 use crate::figure::{FigurePress, FigureView};
 use crate::handlers::editing::{self, Edit};
 use crate::handlers::intents;
+use crate::input::Input;
 use crate::intent::Intent;
 use crate::narrator::{FIGURE_NARRATOR, Narrator};
 use crate::state::SharedState;
@@ -47,6 +49,7 @@ pub(crate) struct LiveFigure {
     second: SecondRun,
     view: FigureView,
     first_frame: Option<FirstFrame>,
+    pending: Option<PendingPress>,
 }
 
 /// How long the reader's latest move has been shown.
@@ -93,6 +96,13 @@ impl Activity for LiveFigure {
         intents::handle(self, state, intent);
     }
 
+    fn on_input(&mut self, state: &mut SharedState, input: &Input) -> bool {
+        if *input == Input::ResumePress {
+            self.resume_press(state);
+        }
+        false
+    }
+
     fn refuse(&mut self, state: &mut SharedState, reason: String) {
         narration::refuse(state, reason);
     }
@@ -111,7 +121,7 @@ impl Activity for LiveFigure {
     }
 
     fn begin_frame(&mut self, state: &mut SharedState, _: u64) -> FrameUse {
-        if self.has_work(state) && state.player.is_continuous() {
+        if self.pending.is_some() || (self.has_work(state) && state.player.is_continuous()) {
             return FrameUse::Wait;
         }
         pacing::plan_passage(state, self.second.stop);
@@ -121,12 +131,21 @@ impl Activity for LiveFigure {
         FrameUse::Playback
     }
 
+    fn pending_press(&self) -> Option<usize> {
+        self.pending.as_ref().map(|pending| pending.control.index)
+    }
+
     fn has_work(&self, state: &SharedState) -> bool {
-        self.narrations(state).any(NarratedRun::is_forecasting)
+        match &self.pending {
+            Some(pending) => !pending.plan.is_done(),
+            None => self.narrations(state).any(NarratedRun::is_forecasting),
+        }
     }
 
     fn work(&mut self, state: &mut SharedState) {
-        if state.moves.narrated.is_forecasting() {
+        if let Some(pending) = &mut self.pending {
+            pending.plan.run_slice();
+        } else if state.moves.narrated.is_forecasting() {
             state.moves.narrated.forecast_slice();
         } else {
             self.second.narrated.forecast_slice();
@@ -166,6 +185,7 @@ impl LiveFigure {
             second: SecondRun::default(),
             view: FigureView::default(),
             first_frame: None,
+            pending: None,
         };
         live.reset(state);
         if let Some(text) = saved_state {
@@ -213,8 +233,8 @@ impl LiveFigure {
         let second = state.comparison.as_ref().map(|comparison| comparison.handle.read());
         let mut controls = self.figure.controls(&state.run.read(), second.as_deref(), state.environment.lang);
         for control in &mut controls {
-            control.is_waiting =
-                self.narrations(state).any(|run| run.waiting_button() == Some(control.index));
+            control.is_waiting = self.pending_press() == Some(control.index)
+                || self.narrations(state).any(|run| run.waiting_button() == Some(control.index));
         }
         controls
     }

@@ -4,18 +4,20 @@
 //! narrator will tell, up to the result. A *stop* is a position at which it has something new to say. Moves that follow each other
 //! too quickly for their results to be read are a *burst*.
 
+mod press;
+
 use faultscope_catalogue::places::Place;
 use faultscope_framework::run::focus::Focus;
-use faultscope_framework::run::session::MAX_LINK_CURSOR;
 use faultscope_lab::interaction::Interaction;
-use faultscope_lesson::narrator::{Refusal, Script};
-use faultscope_sim::{Action, RunSpec};
+use faultscope_sim::RunSpec;
 
+use self::press::PendingPress;
 use super::narration;
-use super::pacing::{self, FIRST_STOP_US, MIN_SHARE_US};
+use super::pacing::{self, MIN_SHARE_US};
 use crate::activity::{Activity, Event, FrameUse, PanelChange};
 use crate::handlers::editing::{self, Edit};
 use crate::handlers::{intents, playback};
+use crate::input::Input;
 use crate::intent::Intent;
 use crate::state::SharedState;
 use crate::state::moves::PendingStart;
@@ -27,6 +29,7 @@ pub(super) struct Play {
     was_playing: bool,
     /// The real time for which the latest move had played when the label in the picture last changed, in microseconds.
     labeled_us: u64,
+    pending: Option<PendingPress>,
 }
 
 impl Activity for Play {
@@ -46,6 +49,32 @@ impl Activity for Play {
         if is_refused_tap {
             let real_us = state.input_time_us();
             state.moves.narrated.note_refused_tap(real_us);
+        }
+    }
+
+    fn on_input(&mut self, state: &mut SharedState, input: &Input) -> bool {
+        if *input == Input::ResumePress {
+            self.resume_press(state);
+        }
+        false
+    }
+
+    fn pending_press(&self) -> Option<usize> {
+        self.pending.as_ref().map(|pending| pending.index)
+    }
+
+    fn has_work(&self, state: &SharedState) -> bool {
+        match self.pending.as_ref().and_then(|pending| pending.plan.as_ref()) {
+            Some(plan) => !plan.is_done(),
+            None => state.moves.narrated.is_forecasting(),
+        }
+    }
+
+    fn work(&mut self, state: &mut SharedState) {
+        if let Some(plan) = self.pending.as_mut().and_then(|pending| pending.plan.as_mut()) {
+            plan.run_slice();
+        } else if let Some(code) = state.narrator_code {
+            (code.forecast_slice)(&mut state.moves.narrated);
         }
     }
 
@@ -71,7 +100,7 @@ impl Activity for Play {
     }
 
     fn begin_frame(&mut self, state: &mut SharedState, _: u64) -> FrameUse {
-        if self.has_work(state) && state.player.is_continuous() {
+        if self.pending.is_some() || (self.has_work(state) && state.player.is_continuous()) {
             return FrameUse::Wait;
         }
         pacing::plan_passage(state, None);
@@ -84,9 +113,12 @@ impl Activity for Play {
 
     fn update(&mut self, state: &mut SharedState, is_frame: bool) -> PanelChange {
         state.request_narrator();
-        self.open_pending_start(state);
-        self.make_due_moves(state);
-        end_edit_group(state);
+        // The plan of a pending press needs the run as it is, and its first move may end a group of edits.
+        if self.pending.as_ref().is_none_or(|pending| pending.plan.is_none()) {
+            self.open_pending_start(state);
+            self.make_due_moves(state);
+            end_edit_group(state);
+        }
         let is_playing = state.player.playback.is_playing();
         let is_fresh = std::mem::replace(&mut self.was_playing, is_playing) == is_playing && is_frame;
         let has_changed = narration::update(state, is_fresh);
@@ -140,85 +172,6 @@ impl Play {
         state.play_if_motion_is_welcome();
     }
 
-    /// Presses the button at `index` among the lab's controls. A fault also makes the requests that it needs.
-    fn press(&mut self, state: &mut SharedState, index: usize) {
-        let Some(code) = state.narrator_code.and_then(|code| code.presses) else {
-            return intents::apply(self, state, Intent::Press(index));
-        };
-        let script = state.narrator().map(|narrator| narrator.script.clone()).unwrap_or_default();
-        let is_repeated = (code.prepare)(
-            &mut state.moves.narrated,
-            &script,
-            &state.run.read(),
-            index,
-            state.environment.lang,
-        );
-        self.make_due_moves(state);
-        if is_repeated {
-            state.moves.narrated.skip_passage(*FIRST_STOP_US.end());
-            return state.play();
-        }
-        let omission = self.start_missing_traffic(state, &script, index);
-        let real_us = state.input_time_us();
-        if !(code.press)(&mut state.moves.narrated, &script, &state.run.read(), index, real_us) {
-            return narration::report_refused_press(state, index);
-        }
-        self.make_due_moves(state);
-        if omission.is_some() {
-            state.moves.narrated.set_refusal(omission);
-        }
-        if let Some(narrator) = &mut state.narrator.narrator
-            && narrator.view.suggested_control == Some(index)
-        {
-            narrator.ignored_suggestions = 0;
-        }
-    }
-
-    /// Turns the traffic on if the button at `index` needs it. Returns the earlier moves that this has left out, if any.
-    fn start_missing_traffic(
-        &mut self,
-        state: &mut SharedState,
-        script: &Script,
-        index: usize,
-    ) -> Option<Refusal> {
-        let traffic = script.missing_traffic(&state.run.read(), index)?;
-        let now_us = state.run.read().now_us();
-        state.begin_edit_group();
-        editing::edit(self, state, Edit::Setting(traffic.key, &traffic.other_value));
-        // A long run would otherwise reach the time of the press only in later frames. Without latency, it may never do so.
-        state.run.edit(|session| session.advance(now_us, MAX_LINK_CURSOR));
-        state.moves.narrated.set_refusal(None)
-    }
-
-    /// Makes a pending fault before the user's next move, which has `actions`.
-    fn hasten_fault(&mut self, state: &mut SharedState, actions: &[Action]) {
-        state.moves.narrated.hasten(&state.run.read(), actions);
-        if state.moves.narrated.has_hastened_fault() {
-            self.make_due_moves(state);
-        }
-    }
-
-    /// Makes the moves of the latest press that are due.
-    fn make_due_moves(&mut self, state: &mut SharedState) {
-        if state.moves.narrated.has_hastened_fault() {
-            state.begin_edit_group();
-        }
-        loop {
-            let mut reached = state.run.read().cursor_position();
-            // Playback may run out of events just before the move's time.
-            if state.player.is_idle && !state.player.is_held && state.moves.narrated.played_us() > 0 {
-                reached.now_us = u64::MAX;
-            }
-            let is_first = state.moves.narrated.is_press_new();
-            let Some(planned) = state.moves.narrated.due_move(&state.run.read(), reached) else { return };
-            if is_first {
-                editing::make_planned_move(self, state, &planned);
-            } else {
-                editing::edit(self, state, Edit::ContinuePress(&planned));
-            }
-        }
-    }
-
     /// Puts the label of the narrator's latest event into the picture.
     fn update_label(&mut self, state: &SharedState) {
         let narrated = &state.moves.narrated;
@@ -244,7 +197,7 @@ impl Play {
 
 /// Adds a pending fault to the run at its own moment, because no other activity would make it.
 fn schedule_pending_fault(state: &mut SharedState) {
-    state.run.handle.write(|session| session.set_planned_run(None));
+    state.run.handle.write(|session| session.set_planned_actions(None));
     if state.moves.narrated.waiting_button().is_some() {
         let planned = state.moves.narrated.planned_run(&state.run.read());
         match planned {

@@ -24,6 +24,7 @@ use crate::strings;
 
 /// Runs a command. Returns its outcome, with a localised error, and what the page must do.
 pub fn execute(controller: &mut Controller, command: &str) -> (Result<(), String>, Vec<Effect>) {
+    controller.finish_pending_press();
     controller.select_activity();
     let before = controller.snapshot();
     let result = run(controller, command);

@@ -177,7 +177,11 @@ impl SharedState {
     pub(crate) fn short_lesson_link(&self, view: &View) -> Option<String> {
         let session = self.run.read();
         let (id, step) = match &self.lesson.state {
-            LessonState::Loading(source, Some(step)) if self.lesson.is_linked => (source.id, Some(*step)),
+            LessonState::Loading(source, step) if self.lesson.is_linked => (source.id, *step),
+            // Until the puzzle's code has loaded, the displayed run is not its own.
+            LessonState::Puzzle(source) if matches!(self.lesson.puzzle_source, Some((_, false))) => {
+                (source.id, None)
+            }
             LessonState::Open(lesson) if self.lesson.has_own_runs && lesson.is_as_scripted(&session) => {
                 // Without a step, the lesson starts afresh.
                 let is_playing = self.player.playback.transition().is_some();

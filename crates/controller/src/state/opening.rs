@@ -1,7 +1,7 @@
 //! Plays the opening scenario for a link that names a lab but no run.
 //!
-//! The address bar keeps that link until the user pauses or changes something, so that a reload and the browser's
-//! Back button also lead to a running lab.
+//! The address bar keeps that link until the user pauses, changes something or may be about to copy it, so that a reload and the
+//! browser's Back button also lead to a running lab.
 //!
 //! The *opening* is the run that a lab shows first. A *place* is a section of a lab, such as *Lessons* or *Play*, and each has a
 //! short link. The *drawer* is the area of details that *Inspect* opens.
@@ -29,6 +29,15 @@ impl SharedState {
         } else if !self.environment.prefers_reduced_motion && !self.environment.is_play_link {
             self.play();
             self.opening = Some((Place::Lessons, self.run.read().spec_at_cursor()));
+        }
+    }
+
+    /// Makes the link hold the moment of whatever is playing, because the user may be about to copy the address.
+    pub(crate) fn link_present_moment(&mut self) {
+        self.lesson.links_playing_step = true;
+        let step = Some(self.run.read().step());
+        if self.opening.take_if(|(_, opening)| opening.cursor != step).is_some() {
+            self.run.is_edited = true;
         }
     }
 

@@ -1,8 +1,11 @@
 //! The address holds what is on the screen: a fresh page that opens it shows the same run, picture and verdicts.
 
+use faultscope_controller::Controller;
+use faultscope_controller::activities::LoadedActivities;
 use faultscope_controller::intent::Overlay;
 use faultscope_controller::intent::Tab;
 use faultscope_controller::puzzle::PuzzleIntent;
+use faultscope_controller::session_handle::SessionHandle;
 use faultscope_controller::view::panels::share::{ShownProgress, omission_note};
 use faultscope_controller::view_mode::ViewMode;
 use faultscope_framework::render::diagram::{Frame, render_into};
@@ -609,4 +612,28 @@ fn address_holds_the_moment_of_a_playing_step_once_the_window_has_lost_the_focus
     let fresh = Page::open(&address[1..]);
     assert!(page.is_playing() && !fresh.is_playing(), "{address}");
     assert_eq!(fresh.session().cursor_position(), page.session().cursor_position(), "{address}");
+}
+
+#[test]
+fn untouched_run_that_plays_is_linked_by_its_moment_once_the_window_loses_the_focus() {
+    for link in ["balance", "play:raft"] {
+        let mut page = Page::open(link);
+        let step = page.session().step();
+        page.wait_until(|page| page.session().step() > step + 20);
+        assert_eq!(page.url(), link);
+        page.input(Input::Blurred);
+        let address = page.flush_url().fragment.clone();
+        assert!(page.is_playing());
+        assert_eq!(Page::open(&address[1..]).session().cursor_position(), page.session().cursor_position());
+    }
+}
+
+#[test]
+fn link_names_a_puzzle_while_its_code_loads() {
+    let puzzle = raft().puzzles[0].id;
+    let run = SessionHandle::new(faultscope_catalogue::open(raft().opening).unwrap());
+    let environment = Environment { is_lab_link: true, ..Environment::default() };
+    let (controller, _) = Controller::new(run, Some(puzzle), environment, LoadedActivities::default());
+    assert!(controller.state.is_puzzle_loading());
+    assert_eq!(controller.state.session().read().displayed_link(), format!("raft/{puzzle}"));
 }

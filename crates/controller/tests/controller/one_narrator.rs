@@ -60,6 +60,7 @@ fn play(lab: &Lab, seed: u64, slices_per_input: usize) -> Vec<(String, Option<St
         let Some((intent, instruction)) = draw_move(&page.session(), made) else { continue };
         let before = page.session().spec_without_cursor();
         page.send(intent);
+        while page.controller.pending_press().is_some() && page.slice() {}
         instructions.push(instruction);
         // The command reports a refusal at the moment of the press. It has no words for one that a move has followed.
         let refusal = page.refusal();
@@ -153,6 +154,72 @@ fn request_after_a_fault_is_planned_once_the_fault_has_been_forecast() {
     page.slices_per_input = usize::MAX;
     watch_to_rest(&mut page);
     assert_eq!(page.session().spec_without_cursor().to_string().matches("do.c1.write").count(), before + 1);
+}
+
+/// Sends the intents at once, with this many slices after each. Returns whether the first was left to later slices, and the actions
+/// and sentence at rest.
+fn send_at_once(
+    mut page: Page,
+    intents: &[Intent],
+    slices_per_input: usize,
+) -> (bool, String, Option<String>) {
+    page.frame_ms = 50.0;
+    page.slices_per_input = slices_per_input;
+    let before = page.session().spec_at_cursor();
+    page.send(intents[0].clone());
+    let is_pending = page.controller.pending_press().is_some();
+    if is_pending {
+        page.frame();
+        assert_eq!(page.session().spec_at_cursor(), before, "nothing should change the run meanwhile");
+    }
+    intents[1..].iter().for_each(|intent| page.send(intent.clone()));
+    page.slices_per_input = usize::MAX;
+    while page.slice() {}
+    watch_to_rest(&mut page);
+    (is_pending, page.session().spec_without_cursor().to_string(), sentence(&page))
+}
+
+#[test]
+fn press_that_looks_ahead_is_planned_in_slices_and_later_inputs_wait_for_it() {
+    let mut pending = 0;
+    for lab in ["commit", "replication", "lock", "queue"] {
+        let open = || Page::open(&format!("play:{lab}"));
+        let controls =
+            open().session().variant().controls(open().session().world(), open().session().settings());
+        for (index, _) in
+            controls.iter().enumerate().filter(|(_, it)| matches!(it.kind, ControlKind::Button(_)))
+        {
+            let intents = [Intent::Press(index), Intent::Press(0)];
+            let (is_pending, run, said) = send_at_once(open(), &intents, 0);
+            assert_eq!(
+                (false, run, said),
+                send_at_once(open(), &intents, usize::MAX),
+                "{lab}, button {index}"
+            );
+            pending += usize::from(is_pending);
+        }
+    }
+    assert!(pending > 0);
+}
+
+#[test]
+fn button_of_a_figure_is_planned_in_slices() {
+    let open =
+        || Page::open_figure("lab raft\ncontrol press crash-leader; wait; press write as Crash and write");
+    let press = [Intent::for_activity(FigurePress(0))];
+    let (is_pending, run, said) = send_at_once(open(), &press, 0);
+    assert!(is_pending && run.contains("crash.") && run.contains("write"), "{run}");
+    assert_eq!((false, run, said), send_at_once(open(), &press, usize::MAX));
+
+    let mut page = open();
+    page.slices_per_input = 0;
+    page.send(press[0].clone());
+    assert!(page.controller.figure_view().unwrap().controls[0].is_waiting);
+    while page.controller.pending_press().is_some() && page.slice() {}
+    assert!(page.controller.saved_state().unwrap().contains("write"));
+    assert!(!page.session().is_link_prepared(), "the fingerprint should be left to later slices");
+    while page.slice() {}
+    assert!(page.controller.saved_state().unwrap().contains(";f"));
 }
 
 #[test]

@@ -5,6 +5,7 @@
 //! up and *Restart n1* while it is down, whether the button or a gesture has crashed it.
 
 mod offer;
+mod press;
 mod repair;
 
 use std::sync::Arc;
@@ -16,18 +17,21 @@ use faultscope_framework::run::perspective::Perspective;
 use faultscope_framework::run::session::Session;
 use faultscope_lab::VariantInfo;
 use faultscope_lab::control::{Control, ControlKind};
-use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, LocalizedString, SYNTAX_DUPLICATE, fill};
+use faultscope_lab::i18n::{LIST_SEPARATOR, Lang, SYNTAX_DUPLICATE, fill};
 use faultscope_lab::interaction::Interaction;
 use faultscope_sim::{Action, Status, World};
 
 use self::offer::{ButtonName, Offer, OfferKind, to_id};
+pub use self::press::FigurePlan;
 use self::repair::repairs;
 use super::error::{BlockError, Line};
 use super::lines::Block;
 use super::parts::Omissions;
 use crate::language::moves::{Instruction, needs_target};
-use crate::narrator::control::{CRASH_ID, ControlRule, ISOLATE_ID, control_ids, lab_controls};
-use crate::narrator::plan::{PlannedMove, actions_of, plan, plan_sequence};
+use crate::narrator::control::{CRASH_ID, ISOLATE_ID, control_ids, lab_controls};
+use crate::narrator::plan::plan_sequence;
+use crate::narrator::planner::actions_of;
+use crate::narrator::slices::{Slices, run_to_end};
 use crate::narrator::{Script, open_leniently};
 use crate::{LessonError, LessonErrorKind, strings};
 
@@ -169,7 +173,7 @@ impl Figure {
         if !actions.any(|template| template.example().is_ok_and(|action| needs_target(&action))) {
             return Ok(());
         }
-        match plan_sequence(&self.script, session, instructions) {
+        match run_to_end(plan_sequence(&self.script, session, instructions, &Slices::unbounded())) {
             Err(error) if matches!(error.kind, LessonErrorKind::NoTarget(_)) => Err(error),
             _ => Ok(()),
         }
@@ -259,40 +263,9 @@ impl Figure {
         to_id(&format!("{id} {names}"))
     }
 
-    /// Returns the moves that a press of a button makes in a run, in order. There are none if it cannot act there.
-    pub fn plan(&self, shown: &ShownControl, session: &Session) -> Vec<PlannedMove> {
-        let Some(offer) = self.controls.get(shown.index) else { return Vec::new() };
-        let plain = ControlRule::default();
-        let label = LocalizedString::from_fn(&|_| shown.label.clone());
-        if shown.is_repair {
-            let repair = Control::heal_with(self.repair(offer, session));
-            return plan(&self.script, session, &|_| Some(repair.clone()), &label, &plain);
-        }
-        if let OfferKind::Sequence(instructions) = &offer.kind {
-            return plan_sequence(&self.script, session, instructions).unwrap_or_default();
-        }
-        let rule = self.script.control_rules(session).find(|rule| rule.ids.contains(&offer.id));
-        plan(
-            &self.script,
-            session,
-            &|world| self.control(offer, session, world),
-            &label,
-            rule.unwrap_or(&plain),
-        )
-    }
-
     /// Returns the label that the author has given to the control at `index`, if any.
     pub fn author_label(&self, index: usize) -> Option<String> {
         self.controls.get(index)?.label.clone()
-    }
-
-    /// Returns whether a button is the author's own, is the only control, and can act only from the first frame.
-    pub fn needs_reset(&self, shown: &ShownControl, session: &Session) -> bool {
-        self.controls.get(shown.index).is_some_and(|offer| matches!(offer.kind, OfferKind::Sequence(_)))
-            && !shown.is_repair
-            && self.controls.len() == 1
-            && self.plan(shown, session).is_empty()
-            && !self.plan(shown, &self.start).is_empty()
     }
 
     /// Returns why the control at `index` cannot act, if it is *Heal* or one of the lab's.

@@ -105,6 +105,7 @@ impl BlockKind {
             (Self::Puzzle, "start" | "end") => strings::BLOCK_SPAN_OF_PUZZLE,
             (Self::Puzzle | Self::OwnPuzzle, _) => strings::BLOCK_NOT_IN_PUZZLE,
             (Self::Practice, _) => strings::BLOCK_NOT_IN_PRACTICE,
+            (Self::Setup, "do" | "until" | "control") => strings::BLOCK_SETUP_HAS_NO_RUN,
             (Self::Lesson, "start" | "end") => strings::BLOCK_SPAN_OF_LESSON,
             (Self::Lesson, "control" | "do" | "until") => strings::BLOCK_LESSON_HAS_RUN,
             (Self::OwnLesson, "control" | "do" | "until") => strings::BLOCK_OUTSIDE_STEP,

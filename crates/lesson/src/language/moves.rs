@@ -5,18 +5,20 @@
 //! executed by an [`Actor`].
 
 mod actor;
+mod execution;
 
 use std::fmt;
 
 use faultscope_core::NodeId;
 use faultscope_framework::run::move_log::VARIANT_KEY;
-use faultscope_framework::run::session::{MAX_LINK_CURSOR, Session};
+use faultscope_framework::run::session::Session;
 use faultscope_i18n::Entry;
 use faultscope_lab::units::{format_scaled, parse_duration_us};
 use faultscope_sim::{Action, MessageId, Status, World};
 
 pub use self::actor::{Actor, first_match};
-use super::scope::{ActionTemplate, PredicateTemplate, bind};
+pub(crate) use self::execution::{Move, Wait};
+use super::scope::{ActionTemplate, PredicateTemplate};
 pub use super::scope::{Bindings, Scope};
 use super::settings::{SIZE_KEY, find_setting, read_value_for, size_setting, unknown_setting};
 use super::syntax::EntryExt;
@@ -175,14 +177,6 @@ impl Instruction {
         };
         result.map_err(|kind| LessonError::new(self.line, kind))
     }
-
-    /// Executes the instruction, and adds to `bindings` the name that it binds.
-    ///
-    /// # Errors
-    /// Returns [`LessonError`] if the move is impossible, the awaited moment does not come, or the assertion is false.
-    pub fn execute(&self, actor: &mut dyn Actor, bindings: &mut Bindings) -> Result<(), LessonError> {
-        self.kind.execute(actor, bindings).map_err(|kind| LessonError::new(self.line, kind))
-    }
 }
 
 impl InstructionKind {
@@ -214,46 +208,6 @@ impl InstructionKind {
                 wait_us.map(Self::Wait).ok_or(Syntax("wait 1us … wait 60s"))
             }
             _ => Err(context.unknown_verb(verb)),
-        }
-    }
-
-    fn execute(&self, actor: &mut dyn Actor, bindings: &mut Bindings) -> Result<(), LessonErrorKind> {
-        // Each wait has a limit, but a file can have thousands of them.
-        if actor.session().step() > MAX_LINK_CURSOR {
-            return Err(LessonErrorKind::RunTooLong);
-        }
-        match self {
-            Self::Do(actions) => {
-                let actions = actions.iter().map(|it| it.resolve(bindings)).collect::<Result<Vec<_>, _>>()?;
-                check_targets(&actions, actor.session())?;
-                actor.apply(&actions)
-            }
-            Self::Drop(message) => {
-                let id = await_message(message, actor, bindings)?;
-                actor.apply(&[Action::Drop(id)])
-            }
-            Self::Press(id) => actor.press(id),
-            Self::Set(key, value) => {
-                let (key, value) = resolve_setting(actor.session(), key, value)?;
-                actor.set(key, &value)
-            }
-            Self::Undo => actor.undo(),
-            Self::Until(predicate) => play_until(predicate, actor, bindings),
-            Self::Wait(wait_us) => {
-                let at_us = actor.session().now_us().saturating_add(*wait_us);
-                play_until(&PredicateTemplate::from_time(at_us), actor, bindings)
-            }
-            Self::WaitForRest => actor.wait_for_rest(),
-            Self::Assert(template) => {
-                let predicate = template.resolve(bindings)?;
-                let session = actor.session();
-                session.check_assertion(&predicate).map_err(LessonErrorKind::Name)?;
-                let held = predicate.holds(session, &session.run().state_after(session.step()), None);
-                let node =
-                    held.ok_or_else(|| LessonErrorKind::ClaimFails(template.to_string(), session.step()))?;
-                bind(bindings, &predicate, node);
-                Ok(())
-            }
         }
     }
 }
@@ -330,52 +284,6 @@ pub(crate) const fn needs_target(action: &Action) -> bool {
     use Action::{Delay, Deliver, Drop, Duplicate, FinishWrite, Fire, HealPartition, Hold, Release};
     matches!(action, Drop(_) | Hold(_) | Release(_) | Deliver(_) | Duplicate(_) | Delay { .. })
         || matches!(action, Fire { .. } | HealPartition(_) | FinishWrite(_))
-}
-
-/// Rejects an action that finds no target after the actions before it. The simulator would ignore it.
-fn check_targets(actions: &[Action], session: &Session) -> Result<(), LessonErrorKind> {
-    for (index, action) in actions.iter().enumerate().filter(|(_, action)| needs_target(action)) {
-        let mut before = session.fork();
-        before.apply_actions(&actions[..index]).map_err(LessonErrorKind::Run)?;
-        if !has_effect(action, before.world()) {
-            return Err(LessonErrorKind::NoTarget(action.to_string()));
-        }
-    }
-    Ok(())
-}
-
-fn play_until(
-    template: &PredicateTemplate,
-    actor: &mut dyn Actor,
-    bindings: &mut Bindings,
-) -> Result<(), LessonErrorKind> {
-    let predicate = template.resolve(bindings)?;
-    let from = actor.session().step();
-    let reached = actor.play_until(&predicate);
-    // Only now is it known which nodes the names stand for, and which servers have joined.
-    actor.session().check_assertion(&predicate).map_err(LessonErrorKind::Name)?;
-    let node = reached.ok_or_else(|| LessonErrorKind::NotReached(template.to_string(), from))?;
-    bind(bindings, &predicate, node);
-    Ok(())
-}
-
-/// Plays until a message that a `message` predicate describes is in flight, and returns its id.
-fn await_message(
-    template: &PredicateTemplate,
-    actor: &mut dyn Actor,
-    bindings: &mut Bindings,
-) -> Result<MessageId, LessonErrorKind> {
-    let predicate = template.resolve(bindings)?;
-    let from = actor.session().step();
-    let find = |session: &Session| {
-        let mut messages = session.world().messages_in_flight();
-        Some(messages.find(|message| predicate.describes_message(message))?.message_id())
-    };
-    match find(actor.session()) {
-        Some(_) => actor.show_state(),
-        None => play_until(template, actor, bindings)?,
-    }
-    find(actor.session()).ok_or_else(|| LessonErrorKind::NotReached(template.to_string(), from))
 }
 
 /// Returns the position of `id` among the ids of some buttons.

@@ -14,7 +14,8 @@
 //! let mut run = NarratedRun::new(Presentation::Play);
 //!
 //! let crash_holder = 0;
-//! run.press(&script, &session, crash_holder, 0);
+//! let plan = run.plan_press(&script, &session, crash_holder).finish();
+//! run.press(crash_holder, plan, 0);
 //! while let Some(planned) = run.due_move(&session, session.cursor_position()) {
 //!     session.go_to(planned.position, u64::MAX);
 //!     session.apply_actions(&planned.actions).unwrap();
@@ -53,9 +54,6 @@ use super::remark::{Remark, RemarkKind, Voice};
 use super::script::Script;
 use super::story::Story;
 use super::told_moves::ToldMoves;
-
-/// The number of steps in one slice of a forecast. Those of the slowest lab take a few milliseconds in a browser.
-pub const SLICE_STEPS: u64 = 48;
 
 /// The real time after a move within which another joins its burst even if the run rests, in microseconds. The first result
 /// cannot have been read by then.
@@ -217,12 +215,13 @@ impl NarratedRun {
         lang: Lang,
     ) {
         self.told_step = Some(session.step());
-        self.forecaster.follow(script, (&self.log, &self.linked), session, is_met);
+        let fault = self.press.unfinished_fault(session);
+        self.forecaster.follow(script, (&self.log, &self.linked), session, is_met, fault);
         self.tell(script, session, lang);
     }
 
     fn tell(&mut self, script: &Script, session: &Session, lang: Lang) {
-        self.plan_awaited_requests(script, session);
+        self.add_later_requests(session);
         let Some(story) = self.forecaster.told_story() else { return };
         let is_finished = self.press.plan.is_empty() && story.next_stop(session).is_none();
         let remarks = story.remarks(script, session, lang);
@@ -287,7 +286,7 @@ impl NarratedRun {
         self.forecaster.is_busy()
     }
 
-    /// Continues the forecast for a [bounded number of steps](SLICE_STEPS). After the last slice, [update](Self::update) the
+    /// Continues the forecast for a [bounded number of steps](super::SLICE_STEPS). After the last slice, [update](Self::update) the
     /// telling.
     pub fn forecast_slice(&mut self) {
         self.forecaster.run_slice();
@@ -297,7 +296,7 @@ impl NarratedRun {
     }
 
     /// Completes the forecast at once, and tells its story.
-    pub fn finish_forecast(&mut self, script: &Script, session: &Session, lang: Lang) {
+    pub(super) fn finish_forecast(&mut self, script: &Script, session: &Session, lang: Lang) {
         while self.is_forecasting() {
             self.forecast_slice();
         }

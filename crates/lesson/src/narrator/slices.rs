@@ -1,4 +1,4 @@
-//! Divides the simulation behind a story into slices of a bounded number of steps.
+//! Divides the simulation behind a story or a plan into slices of a bounded number of steps.
 //!
 //! The work is written as ordinary `async` code that awaits these methods. They suspend it whenever a slice is used up, and
 //! each poll runs one more. Nothing else can happen to the work in between, so its result does not depend on the slices.
@@ -8,19 +8,27 @@ use std::future::poll_fn;
 use std::pin::{Pin, pin};
 use std::task::{Context, Poll, Waker};
 
-use faultscope_framework::run::session::Session;
+use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_sim::{Run, SimState, Step};
+
+/// The number of steps in one slice. Those of the slowest lab take a few milliseconds in a browser.
+pub const SLICE_STEPS: u64 = 48;
 
 /// The number of steps that take as long as finding the situation in one state.
 const SITUATION_STEPS: u64 = 8;
 
 /// The steps that are left in the current slice.
-pub(super) struct Slices {
+pub(crate) struct Slices {
     size_steps: u64,
     left_steps: Cell<u64>,
 }
 
 impl Slices {
+    /// Creates the slices for work on the session's run.
+    pub(crate) fn of(session: &Session) -> Self {
+        Self::new(session.step_budget(SLICE_STEPS))
+    }
+
     /// Creates slices of this many steps, and at least one.
     pub(super) fn new(size_steps: u64) -> Self {
         let size_steps = size_steps.max(1);
@@ -28,7 +36,7 @@ impl Slices {
     }
 
     /// Creates one slice without a limit.
-    pub(super) fn unbounded() -> Self {
+    pub(crate) fn unbounded() -> Self {
         Self::new(u64::MAX)
     }
 
@@ -102,14 +110,52 @@ impl Slices {
         session.seek_step(step);
     }
 
+    /// Like [`Session::go_to`].
+    pub(super) async fn go_to(&self, session: &mut Session, position: CursorPosition) {
+        let missing = position.step.saturating_sub(session.len());
+        self.play(missing, &mut |steps| session.play_ahead(u64::MAX, steps)).await;
+        self.seek(session, position.step).await;
+        session.go_to(position, 0);
+    }
+
     /// Counts the search for one state's situation against the slice.
     pub(super) async fn spend_on_situation(&self) {
         self.spend(SITUATION_STEPS).await;
     }
 }
 
+/// Work that its owner continues slice by slice.
+pub struct Job<T> {
+    work: Pin<Box<dyn Future<Output = T>>>,
+    result: Option<T>,
+}
+
+impl<T> Job<T> {
+    /// Creates a job of which no slice has run.
+    pub(crate) fn new(work: impl Future<Output = T> + 'static) -> Self {
+        Self { work: Box::pin(work), result: None }
+    }
+
+    /// Runs the next slice, if there is one.
+    pub fn run_slice(&mut self) {
+        if self.result.is_none() {
+            self.result = run_slice(self.work.as_mut());
+        }
+    }
+
+    /// Returns whether the last slice has run.
+    pub const fn is_done(&self) -> bool {
+        self.result.is_some()
+    }
+
+    /// Runs any slices that remain, and returns the result.
+    pub fn finish(self) -> T {
+        self.result.unwrap_or_else(|| run_to_end(self.work))
+    }
+}
+
 /// Runs one slice of `work`, and returns its result if that was the last.
-pub(super) fn run_slice<T>(work: Pin<&mut (dyn Future<Output = T> + '_)>) -> Option<T> {
+fn run_slice<T>(work: Pin<&mut (dyn Future<Output = T> + '_)>) -> Option<T> {
     match work.poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(result) => Some(result),
         Poll::Pending => None,
@@ -117,7 +163,7 @@ pub(super) fn run_slice<T>(work: Pin<&mut (dyn Future<Output = T> + '_)>) -> Opt
 }
 
 /// Runs all slices of `work`.
-pub(super) fn run_to_end<T>(work: impl Future<Output = T>) -> T {
+pub(crate) fn run_to_end<T>(work: impl Future<Output = T>) -> T {
     let mut work = pin!(work);
     loop {
         if let Some(result) = run_slice(work.as_mut()) {

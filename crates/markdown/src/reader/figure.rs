@@ -21,7 +21,7 @@ use faultscope_lab::control::{ControlKind, SwitchOption};
 use faultscope_lab::i18n::{Lang, LocalizedString};
 use faultscope_lab::interaction::Interaction;
 use faultscope_lab::units::format_time;
-use faultscope_lesson::block::{Figure, ShownControl};
+use faultscope_lesson::block::{Figure, FigurePlan, ShownControl};
 use faultscope_lesson::language::moves::{
     Actor, Instruction, InstructionContext, find_button_id, first_match,
 };
@@ -220,7 +220,10 @@ impl FigurePage {
         let Some(control) = self.controls().find(|it| it.index == index).cloned() else { return false };
         let acts = !matches!(control.kind, ControlKind::Button(_))
             || self.figure.perspective_after(index, &self.figure.start).is_some()
-            || self.runs().any(|run| !self.figure.plan(&control, &run.read()).is_empty());
+            || self.runs().any(|run| match self.figure.plan_press(&control, &run.read(), None).finish() {
+                FigurePlan::Moves([moves, _]) => !moves.is_empty(),
+                FigurePlan::NeedsReset => true,
+            });
         let intent = match control.kind {
             ControlKind::Button(_) => Some(Intent::for_activity(FigurePress(index))),
             ControlKind::Switch(options) => options

@@ -118,6 +118,23 @@ fn grades_a_class_despite_bad_files() {
 }
 
 #[test]
+fn file_that_is_graded_with_another_is_not_called_refused() {
+    let (folder, link) = (Folder::new("combined"), assignment(1).to_string());
+    let begun = Work::from_file(hand_in(1, "Ada", 1).as_bytes()).unwrap();
+    for (file, task) in [("home", 1), ("school", 2)] {
+        let mut card = Scorecard::new(TaskList::new(assignment(1)), begun.clone()).unwrap();
+        while card.step() {}
+        card.submit(task, card.question(task, 0).unwrap().answer.key().into());
+        folder.submit(file, card.work().to_file());
+    }
+    let output = folder.grade(&["--assignment", &link]);
+    let (text, summary) =
+        (String::from_utf8(output.stdout).unwrap(), String::from_utf8(output.stderr).unwrap());
+    assert!(text.starts_with("Ada\t3/3\t") && text.contains("-\tcombined\t"), "{text}");
+    assert!(summary.contains("1 graded, 0 refused"), "{summary}");
+}
+
+#[test]
 fn gradescope_counts_only_the_students_own_hand_in() {
     let (folder, link) = (Folder::new("hand-in"), assignment(1).to_string());
     let args = ["--assignment", &link];

@@ -122,8 +122,9 @@ impl Solution {
             }
         };
         let intervals = sweep.intervals().unwrap_or_default().iter().map(describe);
+        let template = if intervals.len() == 1 { strings::FOR_EVERY_TIMEOUT } else { strings::BY_TIMEOUT };
         match intervals.reduce(|text, reason| text!(strings::FURTHER_REASON, text, reason)) {
-            Some(intervals) => text!(strings::BY_TIMEOUT, node = initial.name(*row), intervals),
+            Some(intervals) => text!(template, node = initial.name(*row), intervals),
             None => text!(strings::TRYING_TIMEOUTS),
         }
     }

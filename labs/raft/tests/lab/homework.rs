@@ -307,6 +307,15 @@ fn range_of_a_timeout_gives_the_boundaries() {
     }
 }
 
+#[test]
+fn range_with_one_winner_is_not_said_to_matter() {
+    let setup = race("L down\nA 200\nB 400-500\nC never\nD never", "10");
+    assert_eq!(
+        setup.panel().answer.en,
+        "Term 1 has one outcome for this whole range of B's timeout: from 400 to 500 ms, A wins."
+    );
+}
+
 /// Returns who wins term 1, by a list of events that shares nothing with the simulator. All times are in microseconds.
 fn first_winner(timeouts: &[u64], delay: &dyn Fn(usize, usize) -> u64) -> Option<usize> {
     #[derive(PartialEq, Eq, PartialOrd, Ord)]

@@ -5,14 +5,22 @@
 
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::Lang;
-use faultscope_lesson::block::ShownControl;
-use faultscope_lesson::narrator::{NarratedRun, PlannedMove, Refusal};
+use faultscope_lesson::block::{FigurePlan, ShownControl};
+use faultscope_lesson::narrator::{Job, NarratedRun, PlannedMove, Refusal};
 
 use super::{LiveFigure, MoveProgress};
 use crate::handlers::editing;
 use crate::state::SharedState;
 use crate::state::embed::MAX_SEEK_STEPS;
 use crate::strings;
+
+/// A press whose plan needs further slices.
+pub(super) struct PendingPress {
+    pub(super) control: ShownControl,
+    pub(super) plan: Job<FigurePlan>,
+    /// Whether the figure has been reset for it, which a second time would not help.
+    has_reset: bool,
+}
 
 impl LiveFigure {
     /// Presses the figure's button at `index`. A fault may first start a request, and wait for its moment.
@@ -34,28 +42,52 @@ impl LiveFigure {
         let Some(control) = controls.find(|it| it.index == index && it.is_repair == was_repair) else {
             return;
         };
-        if self.figure.needs_reset(&control, &state.run.read()) {
-            self.reset(state);
+        self.plan_press(state, control, false);
+    }
+
+    /// Starts to plan a press, and makes it at once if one slice is enough.
+    fn plan_press(&mut self, state: &mut SharedState, control: ShownControl, has_reset: bool) {
+        let second = state.comparison.as_ref().map(|comparison| comparison.handle.read());
+        let mut plan = self.figure.plan_press(&control, &state.run.read(), second.as_deref());
+        drop(second);
+        plan.run_slice();
+        let is_planned = plan.is_done();
+        self.pending = Some(PendingPress { control, plan, has_reset });
+        if is_planned {
+            self.resume_press(state);
         }
+    }
+
+    /// Continues the pending press, whose slices have run.
+    pub(super) fn resume_press(&mut self, state: &mut SharedState) {
+        let Some(PendingPress { control, plan, has_reset }) = self.pending.take() else { return };
+        let [main, second] = match plan.finish() {
+            FigurePlan::Moves(moves) => moves,
+            FigurePlan::NeedsReset if has_reset => Default::default(),
+            FigurePlan::NeedsReset => {
+                self.reset(state);
+                return self.plan_press(state, control, true);
+            }
+        };
         let lang = state.environment.lang;
-        let main = self.plan_press(&control, &state.run.read(), lang);
+        let main = self.check_moves(main, &control, &state.run.read(), lang);
         let second = match &state.comparison {
-            Some(comparison) => self.plan_press(&control, &comparison.handle.read(), lang),
-            None => Ok(Vec::new()),
+            Some(comparison) => self.check_moves(second, &control, &comparison.handle.read(), lang),
+            None => Ok(second),
         };
         state.moves.narrated.set_refusal(main.as_ref().err().cloned().map(Refusal::Gesture));
         self.second.narrated.set_refusal(second.as_ref().err().cloned().map(Refusal::Gesture));
-        self.start_press(state, index, main.unwrap_or_default(), second.unwrap_or_default());
+        self.start_press(state, control.index, main.unwrap_or_default(), second.unwrap_or_default());
     }
 
     /// Returns the moves of a press in one run, or why there are none. A repair may have nothing to repair in one of two.
-    fn plan_press(
+    fn check_moves(
         &self,
+        moves: Vec<PlannedMove>,
         control: &ShownControl,
         session: &Session,
         lang: Lang,
     ) -> Result<Vec<PlannedMove>, String> {
-        let moves = self.figure.plan(control, session);
         if let Some(reason) =
             moves.iter().find_map(|planned| self.figure.unnamed_join(&planned.actions, lang))
         {

@@ -45,7 +45,7 @@ impl FirstFrame {
 
 fn spec_of(session: &Session, narrated: &NarratedRun, mut view: View) -> RunSpec {
     narrated.write_view(&mut view);
-    RunSpec { names: Vec::new(), ..session.spec_with_view(view) }
+    RunSpec { names: Vec::new(), ..session.known_spec_with_view(view) }
 }
 
 impl LiveFigure {

@@ -420,7 +420,7 @@ impl Game {
     fn check_link(&mut self) {
         let mut session = self.screen.page.session().fork();
         // The moves that a press has yet to make have their own tests, in `addresses`.
-        session.set_planned_run(None);
+        session.set_planned_actions(None);
         let reopened = faultscope_catalogue::open(&session.link()).unwrap();
         let is_at_step = reopened.cursor_position() == session.cursor_position();
         if let Some(difference) = self.difference(&reopened, &session).or((!is_at_step).then(String::new)) {

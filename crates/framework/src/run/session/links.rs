@@ -1,6 +1,6 @@
 //! The link of a session: its run with the moves that are still to come, its cursor, its panels and its view.
 
-use faultscope_sim::{MAX_TIME_US, RunSpec};
+use faultscope_sim::{MAX_TIME_US, RunSpec, ScheduledAction};
 
 use super::{CursorPosition, MAX_LOOKAHEAD_STEPS, Session};
 use crate::run::view::View;
@@ -10,7 +10,7 @@ use crate::run::{comparison, link};
 pub(super) const TIME_FACT: &str = "at";
 
 impl Session {
-    /// Returns the full run spec, including any [planned moves](Self::set_planned_run), the cursor, the panels and a
+    /// Returns the full run spec, including any [planned moves](Self::set_planned_actions), the cursor, the panels and a
     /// fingerprint for detecting behaviour changes.
     pub fn spec(&self) -> RunSpec {
         let mut spec = self.spec_without_fingerprint();
@@ -51,6 +51,13 @@ impl Session {
         spec
     }
 
+    /// Like [`Self::spec_with_view`], but has no fingerprint until that [is prepared](Self::is_link_prepared).
+    pub fn known_spec_with_view(&self, view: View) -> RunSpec {
+        let mut spec = if self.is_link_prepared() { self.spec() } else { self.spec_without_fingerprint() };
+        self.with_own_facts(view).append_to(&mut spec.panels);
+        spec
+    }
+
     /// Returns whether [`Self::link`] has room for the whole view.
     pub fn link_holds_view(&self) -> bool {
         self.with_own_facts(self.view.clone()).append_to(&mut self.panels.clone())
@@ -78,10 +85,12 @@ impl Session {
         self.view = view;
     }
 
-    /// Makes the link name the actions of `planned`, which is a fork with further actions after the cursor. A fault that is
-    /// still to strike is then part of the link. `None` returns to the session's own actions.
-    pub fn set_planned_run(&mut self, planned: Option<&Self>) {
-        self.planned = planned.map(|planned| Box::new(planned.active.clone()));
+    /// Makes the link name these actions, which differ from the run's only after the cursor. A fault that is still to strike is
+    /// then part of the link. `None` returns to the session's own actions. This simulates nothing ahead.
+    pub fn set_planned_actions(&mut self, actions: Option<&[ScheduledAction]>) {
+        if actions != self.planned.as_ref().map(|planned| planned.run.actions()) {
+            self.planned = actions.map(|actions| Box::new(self.active.with_actions(actions.to_vec())));
+        }
     }
 
     /// Returns whether the link can be written without simulating ahead. Its fingerprint is that of a step at least a second after

@@ -17,7 +17,7 @@ use crate::block::nodes::read_nodes;
 use crate::language::moves::{Instruction, InstructionContext, Scope};
 use crate::narrator::Script;
 use crate::narrator::control::{CRASH_ID, ISOLATE_ID, button_ids, control_ids, lab_controls};
-use crate::narrator::plan::actions_of;
+use crate::narrator::planner::actions_of;
 use crate::{LessonError, LessonErrorKind, strings};
 
 /// One `control` line.

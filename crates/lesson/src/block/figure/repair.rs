@@ -12,7 +12,7 @@ use faultscope_sim::{Action, World};
 use super::Figure;
 use super::offer::{Offer, OfferKind};
 use crate::narrator::control::lab_controls;
-use crate::narrator::plan::actions_of;
+use crate::narrator::planner::actions_of;
 
 /// The number of latest actions among which a button looks for its fault.
 const MAX_SEARCHED_ACTIONS: usize = 32;

@@ -11,7 +11,7 @@ use crate::{LessonErrorKind, MAX_UNTIL_STEPS, MAX_UNTIL_US};
 /// The number of steps replayed at a time.
 const CHUNK_STEPS: u64 = 256;
 
-/// A run in which moves are made: a lesson's session, the plan of a figure's button, or a simulated user's page.
+/// A run in which moves are made: a lesson's session, or a simulated user's page.
 ///
 /// By default, it refuses the instructions that [`InstructionContext::Lesson`] lacks.
 pub trait Actor {

@@ -343,7 +343,7 @@ impl Actor for Visitor {
 
     fn press(&mut self, id: &str) -> Result<(), LessonErrorKind> {
         let index = find_button(&self.session, id)?;
-        let is_repeated = self.narrated.prepare_press(&self.script, &self.session, index, self.lang);
+        let is_repeated = self.narrated.prepare_press(&self.session, index);
         self.make_due_moves()?;
         if is_repeated {
             return Ok(());
@@ -352,7 +352,8 @@ impl Actor for Visitor {
             self.before_group.get_or_insert_with(|| self.session.fork());
             self.set(traffic.key, &traffic.other_value)?;
         }
-        self.narrated.press(&self.script, &self.session, index, self.real_us);
+        let plan = self.narrated.plan_press(&self.script, &self.session, index).finish();
+        self.narrated.press(index, plan, self.real_us);
         self.make_due_moves()
     }
 

@@ -1,14 +1,13 @@
 //! Keeps the story that suits the cursor, and the forecast of the next while that is under way.
 
-use std::pin::Pin;
 use std::sync::Arc;
 
 use faultscope_framework::run::move_log::MoveLog;
 use faultscope_framework::run::session::Session;
 
-use super::SLICE_STEPS;
+use crate::narrator::planner::PlannedMove;
 use crate::narrator::script::Script;
-use crate::narrator::slices::{Slices, run_slice};
+use crate::narrator::slices::{Job, Slices};
 use crate::narrator::story::{Story, StoryKey};
 use crate::narrator::told_moves::ToldMoves;
 
@@ -18,7 +17,7 @@ enum Progress {
     NotStarted,
     /// If the move has just been made, its acknowledgement stands in for the story.
     UnderWay {
-        work: Pin<Box<dyn Future<Output = Story>>>,
+        job: Box<Job<(Story, Vec<PlannedMove>)>>,
         acknowledged: Option<Story>,
     },
     Complete(Story),
@@ -30,6 +29,8 @@ pub(super) struct Forecaster {
     /// The key of the story in `progress`.
     key: Option<StoryKey>,
     progress: Progress,
+    /// The requests that follow the story's fault, until the press has taken them.
+    pub(super) later_requests: Vec<PlannedMove>,
     /// Whether the next story is that of a move which the user is waiting to see acknowledged.
     pub(super) is_move_new: bool,
 }
@@ -37,10 +38,11 @@ pub(super) struct Forecaster {
 impl Clone for Forecaster {
     /// Copies a complete story. A forecast that is under way starts again in the copy.
     fn clone(&self) -> Self {
-        match &self.progress {
-            Progress::Complete(story) => Self { progress: Progress::Complete(story.clone()), ..*self },
-            _ => Self { key: None, progress: Progress::NotStarted, ..*self },
-        }
+        let (key, progress) = match &self.progress {
+            Progress::Complete(story) => (self.key, Progress::Complete(story.clone())),
+            _ => (None, Progress::NotStarted),
+        };
+        Self { key, progress, later_requests: self.later_requests.clone(), is_move_new: self.is_move_new }
     }
 }
 
@@ -50,13 +52,14 @@ impl Forecaster {
         self.progress = Progress::NotStarted;
     }
 
-    /// Starts a forecast, unless the story suits the session's cursor.
+    /// Starts a forecast, unless the story suits the session's cursor. It also plans the requests that follow `fault`.
     pub(super) fn follow(
         &mut self,
         script: &Arc<Script>,
         (log, link): (&MoveLog, &ToldMoves),
         session: &Session,
         is_met: &dyn Fn(&str) -> bool,
+        fault: Option<&PlannedMove>,
     ) {
         let key = StoryKey::new(log, link, session);
         if self.key.replace(key) == Some(key) {
@@ -67,12 +70,18 @@ impl Forecaster {
         let met: Vec<String> =
             script.challenges(session).map(|it| it.id.clone()).filter(|id| is_met(id)).collect();
         let (script, log, link, session) = (script.clone(), log.clone(), link.clone(), session.fork());
-        let work = Box::pin(async move {
-            let slices = Slices::new(session.step_budget(SLICE_STEPS));
+        let fault = fault.cloned();
+        let job = Job::new(async move {
+            let slices = Slices::of(&session);
             let is_met = |id: &str| met.iter().any(|met| met == id);
-            Story::forecast(&script, &log, &link, &session, &is_met, &slices).await
+            let story = Story::forecast(&script, &log, &link, &session, &is_met, &slices).await;
+            let requests = match &fault {
+                Some(fault) => script.plan_later_requests(&session, fault, &story, &slices).await,
+                None => Vec::new(),
+            };
+            (story, requests)
         });
-        self.progress = Progress::UnderWay { work, acknowledged };
+        self.progress = Progress::UnderWay { job: Box::new(job), acknowledged };
         // An opening needs no second slice, and so appears with its run.
         if !is_move_new {
             self.run_slice();
@@ -80,10 +89,14 @@ impl Forecaster {
     }
 
     pub(super) fn run_slice(&mut self) {
-        if let Progress::UnderWay { work, .. } = &mut self.progress
-            && let Some(story) = run_slice(work.as_mut())
+        let Progress::UnderWay { job, .. } = &mut self.progress else { return };
+        job.run_slice();
+        if job.is_done()
+            && let Progress::UnderWay { job, .. } = std::mem::take(&mut self.progress)
         {
+            let (story, requests) = job.finish();
             self.progress = Progress::Complete(story);
+            self.later_requests = requests;
         }
     }
 

@@ -14,7 +14,7 @@ use super::press::{Lead, Press};
 use super::{NarratedRun, Telling};
 use crate::narrator::answer::Presentation;
 use crate::narrator::control::control_label;
-use crate::narrator::plan::{PlannedMove, button_with};
+use crate::narrator::planner::{PlannedMove, button_with};
 use crate::narrator::told_moves::ToldMoves;
 
 /// The index of the button that was pressed last. In a figure, there follow the index of its [`LEADS`], and 1 or 0 for
@@ -58,9 +58,7 @@ impl NarratedRun {
 
     /// Makes the session's link name the moves that have yet to be made.
     pub fn link_plan(&self, session: &mut Session) {
-        // An impossible move is reported when it is due.
-        let planned = if self.press.plan.is_empty() { None } else { self.planned_run(session).ok() };
-        session.set_planned_run(planned.as_ref());
+        session.set_planned_actions(self.press.plan.last().map(|last| &last.history[..]));
     }
 
     /// Reads the moves that a link tells, once its run has loaded in `session`.
@@ -131,6 +129,7 @@ fn read_plan(view: &View, session: &Session, label: &LocalizedString) -> Option<
             pressed: button_with(&actions, session, &run.state_after(step).world),
             actions,
             is_chosen: kind == CHOSEN,
+            history: run.actions()[..start + scheduled.len()].to_vec(),
             follows_fault: kind == REQUEST_AFTER_FAULT,
             unfinished_button: None,
             button: label.clone(),

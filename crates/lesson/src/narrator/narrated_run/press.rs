@@ -6,6 +6,8 @@
 //! Any other edit would invalidate the plan. So if the user of *Play* moves again before then, the fault is *hastened*: it is made at
 //! once, before their move.
 
+use std::sync::Arc;
+
 use faultscope_framework::run::move_log::{MoveKind, applied_actions};
 use faultscope_framework::run::session::{CursorPosition, Session};
 use faultscope_lab::i18n::{Lang, fill};
@@ -13,9 +15,10 @@ use faultscope_lab::open_error::OpenError;
 use faultscope_sim::Action;
 
 use super::NarratedRun;
-use crate::narrator::plan::PlannedMove;
+use crate::narrator::planner::PlannedMove;
 use crate::narrator::remark::Remark;
 use crate::narrator::script::Script;
+use crate::narrator::slices::Job;
 use crate::strings;
 
 /// A press of a button, which may take several moves.
@@ -80,6 +83,11 @@ impl Press {
         self.plan.iter().any(|planned| planned.is_chosen)
     }
 
+    /// Returns its fault, if that is the latest move before the cursor and the requests after it have yet to be planned.
+    pub(super) fn unfinished_fault(&self, session: &Session) -> Option<&PlannedMove> {
+        self.unfinished.as_ref().filter(|_| is_after_last_action(session))
+    }
+
     /// Returns the sentence that the reader has pressed the button, if its label is the author's.
     pub(super) fn name_button(&self, lang: Lang) -> Option<Remark> {
         let clause = fill!(strings::NARRATOR_PRESSED, lang, label = self.label.as_ref()?);
@@ -96,22 +104,28 @@ fn is_chosen_command(planned: &PlannedMove) -> bool {
 }
 
 impl NarratedRun {
+    /// Returns whether a press of the lab's button at `index` in *Play* must wait for the forecast. Whether the button makes its
+    /// requests depends on the story, and must not on how far the forecast has come.
+    pub fn press_needs_story(&self, script: &Script, session: &Session, index: usize) -> bool {
+        self.is_forecasting() && self.press.plan.is_empty() && script.has_requests(session, index)
+    }
+
     /// Prepares a press of the lab's button at `index` in *Play*, and returns whether it only repeats the one whose fault is still to
     /// strike. In any case, that fault is [hastened](Self::hasten).
-    pub fn prepare_press(&mut self, script: &Script, session: &Session, index: usize, lang: Lang) -> bool {
-        // Whether the button makes its requests depends on the story, and must not on how far the forecast has come.
-        if self.is_forecasting() && self.press.plan.is_empty() && script.has_requests(session, index) {
-            self.finish_forecast(script, session, lang);
-        }
+    pub fn prepare_press(&mut self, session: &Session, index: usize) -> bool {
         let is_repeated = self.press.has_pending_fault() && self.press.button == index;
         self.hasten(session, &[]);
         is_repeated
     }
 
-    /// Presses the lab's button at `index` in *Play*, and returns whether it can act. Its first move is then [due](Self::due_move).
-    /// `real_us` is the real time, in microseconds from an arbitrary start.
-    pub fn press(&mut self, script: &Script, session: &Session, index: usize, real_us: u64) -> bool {
-        let plan = script.plan_press(session, index, self.telling.is_finished);
+    /// Starts to find the moves of that press. Nothing may edit the run until they are [made](Self::press).
+    pub fn plan_press(&self, script: &Arc<Script>, session: &Session, index: usize) -> Job<Vec<PlannedMove>> {
+        script.plan_press(session, index, self.telling.is_finished)
+    }
+
+    /// Presses the lab's button at `index` in *Play*, and returns whether its `plan` has a move. The first is then
+    /// [due](Self::due_move). `real_us` is the real time, in microseconds from an arbitrary start.
+    pub fn press(&mut self, index: usize, plan: Vec<PlannedMove>, real_us: u64) -> bool {
         if plan.is_empty() {
             self.refuse_press(index, real_us);
             return false;
@@ -201,12 +215,11 @@ impl NarratedRun {
         Some(next)
     }
 
-    /// Plans the requests that follow the press's fault, once that has been forecast.
-    pub(super) fn plan_awaited_requests(&mut self, script: &Script, session: &Session) {
-        if let Some(story) = self.forecaster.story()
-            && let Some(fault) = self.press.unfinished.take_if(|_| is_after_last_action(session))
-        {
-            self.press.plan = script.plan_later_requests(session, &fault, story);
+    /// Takes over the requests that follow the press's fault, once that has been forecast.
+    pub(super) fn add_later_requests(&mut self, session: &Session) {
+        if self.forecaster.story().is_some() && self.press.unfinished_fault(session).is_some() {
+            self.press.unfinished = None;
+            self.press.plan = std::mem::take(&mut self.forecaster.later_requests);
         }
     }
 
