@@ -263,7 +263,7 @@ impl LabPage {
         // Reading the environment is too slow for every frame and slice, and a change of visibility is an input of its own.
         if is_frame {
             self.frame = None;
-        } else if input != Input::Slice {
+        } else if !matches!(input, Input::Slice) {
             self.update_environment(ctx);
         }
         let effects = self.controller.handle(input);

@@ -9,6 +9,7 @@ use crate::prelude::*;
 
 checks![
     SampleLabs(button_applies_its_actions_and_plays),
+    Once(drop_acts_where_it_ends_even_if_the_page_has_had_no_time_to_repaint),
     Once(slider_and_text_field_keep_the_time),
     Once(narrator_follows_a_move_and_its_challenge_is_remembered)
 ];
@@ -35,7 +36,7 @@ fn button_applies_its_actions_and_plays(lab: &'static Lab) {
     let (index, (control, _)) = buttons.enumerate().find(|(_, (_, actions))| !actions.is_empty()).unwrap();
     // A fault's button may also make requests, and wait for its moment.
     let script = std::sync::Arc::new(Script::parse(faultscope_catalogue::narrator_text(lab)).unwrap());
-    let story = Story::new(&script, &MoveLog::default(), &session, &|_| false);
+    let story = Story::new(&script, &MoveLog::default(), &session);
     let plan = script.plan_press(&session, control, story.next_stop(&session).is_none()).finish();
     assert!(!plan.is_empty(), "the button should act");
     for planned in plan {
@@ -49,6 +50,22 @@ fn button_applies_its_actions_and_plays(lab: &'static Lab) {
     page.fast_forward_until(&format!("location.hash.split('@').length > {count}"));
     assert_eq!(native_session(&mut page).run().actions(), session.run().actions());
     page.click(".quick-controls .play");
+    page.finish();
+}
+
+fn drop_acts_where_it_ends_even_if_the_page_has_had_no_time_to_repaint() {
+    let mut page = Page::open("#play:ring", View::DESKTOP);
+    page.wait_for("document.querySelector('.challenges')");
+    // One script sends the whole drag, so nothing else runs between its events.
+    page.eval(
+        "{ const canvas = document.querySelector('.diagram-canvas'), { left, top } = canvas.getBoundingClientRect();
+           const [start, corner] = [JSON.parse(faultscope_targets()).n2, [left + 9, top + 9]];
+           for (const [type, [clientX, clientY]] of [['pointerdown', start], ['pointermove', corner], ['pointerup', corner]])
+             canvas.dispatchEvent(new PointerEvent(type, { clientX, clientY, isPrimary: true }));
+           true }",
+    );
+    page.fast_forward_until("/do.n2.leave|cut.n2/.test(location.hash)");
+    assert_eq!(page.eval("location.hash.includes('do.n2.leave')"), true);
     page.finish();
 }
 

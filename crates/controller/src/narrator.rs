@@ -174,7 +174,7 @@ impl Narrator {
         lang: Lang,
     ) -> bool {
         let lab = session.lab();
-        narrated.update(&self.script, session, &|id| self.met.contains(lab, id), lang);
+        narrated.update_and_judge(&self.script, session, &|id| self.met.contains(lab, id), lang);
         for id in narrated.story().into_iter().flat_map(|story| story.met_challenges(session.step())) {
             self.met.insert(lab, id);
             self.ignored_suggestions = 0;
@@ -204,7 +204,7 @@ impl Narrator {
 
     /// Like [`Self::update_play`], but leaves out of the view what only *Play* shows.
     fn update_figure(&mut self, narrated: &mut NarratedRun, session: &Session, _: bool, lang: Lang) -> bool {
-        narrated.update(&self.script, session, &|_| true, lang);
+        narrated.update(&self.script, session, lang);
         let Telling { sentence, remarks, is_finished, refusal } = narrated.telling().clone();
         let (advice, traffic) = (refusal.map(Advice::Refusal), self.script.traffic(session));
         self.show(NarratorView { sentence, remarks, is_finished, advice, traffic, ..NarratorView::default() })

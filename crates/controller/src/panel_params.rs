@@ -5,14 +5,17 @@ use faultscope_lab::Lab;
 
 use crate::intent::{Overlay, Tab};
 
-/// The overlays stored in the URL. Transient ones, such as shortcuts, sharing and actions, are not.
-const OVERLAYS: [(Overlay, &str); 6] = [
+/// The overlays stored in the URL. Only the shortcuts, sharing and the selection's menu are not.
+const OVERLAYS: [(Overlay, &str); 9] = [
     (Overlay::Settings, "settings"),
     (Overlay::Faults, "faults"),
     (Overlay::Search, "search"),
     (Overlay::Branches, "branches"),
     (Overlay::RunUntil, "until"),
     (Overlay::Compare, "compare"),
+    (Overlay::About, "about"),
+    (Overlay::Legend, "legend"),
+    (Overlay::Variants, "variants"),
 ];
 
 /// The parameter for the experiments sheet. `experiments_ID` selects an experiment.

@@ -126,7 +126,7 @@ impl Block<'_> {
     /// If the scene of a figure's run ends with an action, plays on until its effects end. The reader starts there.
     fn play_effects(&self, session: &mut Session, side: &'static str, script: &Script) {
         if self.scene_lines(side).last().is_some_and(|line| line.keyword == "do") {
-            let story = Story::new(script, &MoveLog::default(), session, &|_| true);
+            let story = Story::new(script, &MoveLog::default(), session);
             while let Some(stop) = story.next_stop(session) {
                 session.go_to(stop, u64::MAX);
             }

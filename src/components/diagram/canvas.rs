@@ -154,6 +154,11 @@ impl DiagramCanvas {
         self.present(&surface.scene, session.cursor_position(), options);
     }
 
+    /// Returns the theme of the latest paint.
+    pub(crate) fn theme(&self) -> Theme {
+        self.theme.get()
+    }
+
     /// Returns the hotspots of the latest frame that the text view lists.
     pub(crate) fn hotspots(&self) -> Vec<Hotspot> {
         self.surface.borrow().listed_hotspots().map(|placed| placed.hotspot.clone()).collect()

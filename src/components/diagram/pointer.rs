@@ -37,20 +37,25 @@ const EVENTS: [&str; 10] = [
     "contextmenu",
 ];
 
-/// Registers the listeners, whose results go to `on_event`.
+/// Registers the listeners, whose results go to `on_event`. On a busy page, that handles them only after further events, so
+/// `repaint` must paint the diagram before it returns.
 pub(crate) fn listen(
     canvas: &Rc<DiagramCanvas>,
     on_event: &Callback<SurfaceEvent>,
+    repaint: &Callback<()>,
 ) -> Option<PointerListeners> {
     let element = canvas.node.cast::<Element>()?;
     let listen = |name: &'static str| {
         let canvas = canvas.clone();
-        let on_event = on_event.clone();
+        let (on_event, repaint) = (on_event.clone(), repaint.clone());
         EventListener::new_with_options(
             &element,
             name,
             EventListenerOptions::enable_prevent_default(),
             move |event| {
+                if name == "pointerup" && canvas.surface.borrow().lags_behind_pointer() {
+                    repaint.emit(());
+                }
                 if let Some(result) = handle(&canvas, name, event) {
                     on_event.emit(result);
                 }

@@ -50,7 +50,13 @@ impl Diagrams {
         for (diagram, is_main) in [(Some(&mut self.main), true), (self.comparison.as_mut(), false)] {
             let Some(diagram) = diagram.filter(|diagram| diagram.listeners.is_none()) else { continue };
             let on_gesture = ctx.link().callback(move |event| Msg::Pointer(event, is_main));
-            diagram.listeners = diagram::listen(&diagram.canvas, &on_gesture);
+            let link = ctx.link().clone();
+            let repaint = Callback::from(move |()| {
+                if let Some(page) = link.get_component() {
+                    page.diagrams.paint(&page.controller, page.diagrams.main.canvas.theme());
+                }
+            });
+            diagram.listeners = diagram::listen(&diagram.canvas, &on_gesture, &repaint);
             if !is_main {
                 diagram.canvas.fit();
             }

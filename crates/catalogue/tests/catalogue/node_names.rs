@@ -151,7 +151,7 @@ fn with_default_names(session: &Session, mut texts: Vec<String>, lang: Lang) -> 
 fn play(script: &Script, mut session: Session) -> Vec<String> {
     let (mut log, mut found) = (MoveLog::default(), Vec::new());
     let mut watch = |session: &mut Session, log: &MoveLog| {
-        let story = Story::new(script, log, session, &|_| false);
+        let story = Story::new(script, log, session);
         let early = Lang::ALL.map(|lang| picture_texts(session, lang));
         while let Some(stop) = story.next_stop(session) {
             session.play_ahead(u64::MAX, stop.step.saturating_sub(session.len()));

@@ -218,7 +218,7 @@ fn setup_must_answer_as_its_checks_say() {
         ("lab ring|set size 100|set positions 75, 10, 40|setup|check shows 75", ""),
         ("lab raft|setup log", "logs"),
         ("lab commit|set latency 40ms|setup", "ignores “latency_us”"),
-        ("lab raft|setup|control write", "does not apply"),
+        ("lab raft|setup|control write", "has no “control” line"),
         ("lab saga|setup", "raft"),
     ] {
         assert_checked("setup-checks.md", block, error);

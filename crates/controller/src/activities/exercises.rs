@@ -284,7 +284,7 @@ impl Exercises {
         if !current.attempt.exercise().moves(&session).is_empty() {
             let narrated = &mut state.moves.narrated;
             // With every challenge counted as met, none is judged.
-            narrated.update(&script, &session, &|_| true, state.environment.lang);
+            narrated.update(&script, &session, state.environment.lang);
             let remarks = if narrated.story().is_some() { &narrated.telling().remarks[..] } else { &[] };
             let latest = remarks.iter().rfind(|remark| matches!(remark.kind, RemarkKind::Event(_)));
             current.latest_event = Some(latest.map(Remark::text).unwrap_or_default());

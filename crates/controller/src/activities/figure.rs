@@ -97,7 +97,7 @@ impl Activity for LiveFigure {
     }
 
     fn on_input(&mut self, state: &mut SharedState, input: &Input) -> bool {
-        if *input == Input::ResumePress {
+        if matches!(input, Input::ResumePress) {
             self.resume_press(state);
         }
         false

@@ -53,7 +53,7 @@ impl Activity for Play {
     }
 
     fn on_input(&mut self, state: &mut SharedState, input: &Input) -> bool {
-        if *input == Input::ResumePress {
+        if matches!(input, Input::ResumePress) {
             self.resume_press(state);
         }
         false

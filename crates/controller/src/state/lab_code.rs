@@ -1,4 +1,4 @@
-//! The code that a figure does not download. It has no lesson, clip or link of its own, and its sentence takes the place of all reports.
+//! The code that a figure does not download. It has no lesson, clip, link or history entry of its own, and its sentence takes the place of all reports.
 
 use faultscope_framework::run::session::Session;
 use faultscope_framework::run::view::View;
@@ -13,6 +13,8 @@ pub(crate) struct LabCode {
     open_requested_lesson: fn(&mut SharedState, Option<&str>),
     short_link: fn(&mut SharedState, &View) -> Option<String>,
     next_exchange: fn(&Session, Option<Exchange>) -> Option<Exchange>,
+    store_page_state: fn(&SharedState),
+    restore_moves: fn(&mut SharedState) -> bool,
 }
 
 pub(crate) static LAB_CODE: LabCode = LabCode {
@@ -20,6 +22,8 @@ pub(crate) static LAB_CODE: LabCode = LabCode {
     open_requested_lesson: SharedState::load_requested_lesson,
     short_link: SharedState::find_short_link,
     next_exchange: exchange::next,
+    store_page_state: SharedState::write_page_state,
+    restore_moves: SharedState::read_page_state,
 };
 
 impl SharedState {
@@ -41,6 +45,18 @@ impl SharedState {
     /// Returns the shorter link that the address bar shows for a lesson's step, a puzzle or the opening scenario, if any.
     pub(super) fn short_link(&mut self, view: &View) -> Option<String> {
         (self.lab_code?.short_link)(self, view)
+    }
+
+    /// Brings the state of the run's history entry up to date, unless that has yet to be restored.
+    pub(crate) fn store_page_state(&self) {
+        if let Some(code) = self.lab_code {
+            (code.store_page_state)(self);
+        }
+    }
+
+    /// Restores the user's moves in a run that has just been opened, and returns whether it was playing.
+    pub(crate) fn restore_moves(&mut self) -> bool {
+        self.lab_code.is_some_and(|code| (code.restore_moves)(self))
     }
 
     /// Returns the exchange of messages that follows the cursor and the `previous` one, unless the run is quiet.

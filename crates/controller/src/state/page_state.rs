@@ -38,8 +38,8 @@ fn restore_undo(session: &mut Session, state: &str) {
 }
 
 impl SharedState {
-    /// Brings the session's state up to date, unless that has yet to be restored.
-    pub(crate) fn store_page_state(&self) {
+    /// Implements [`Self::store_page_state`].
+    pub(super) fn write_page_state(&self) {
         let session = self.run.read();
         let mut state = String::new();
         if self.environment.is_embedded
@@ -65,8 +65,8 @@ impl SharedState {
         self.run.handle.write(|session| session.page_state = state);
     }
 
-    /// Restores the user's moves in a run that has just been opened, and returns whether it was playing.
-    pub(crate) fn restore_moves(&mut self) -> bool {
+    /// Implements [`Self::restore_moves`].
+    pub(super) fn read_page_state(&mut self) -> bool {
         let state = self.run.read().page_state.clone();
         if !state.is_empty() {
             self.run.handle.write(|session| restore_undo(session, &state));

@@ -637,3 +637,18 @@ fn link_names_a_puzzle_while_its_code_loads() {
     assert!(controller.state.is_puzzle_loading());
     assert_eq!(controller.state.session().read().displayed_link(), format!("raft/{puzzle}"));
 }
+
+#[test]
+fn open_sheet_is_in_the_address() {
+    for mode in [ViewMode::Play, ViewMode::Inspect] {
+        for overlay in [Overlay::About, Overlay::Legend, Overlay::Variants] {
+            let mut page = Page::open("play:ring");
+            page.send(Intent::SetViewMode(mode));
+            page.send(Intent::Pause);
+            page.send(Intent::Overlay(Some(overlay)));
+            let fresh = Page::open(&page.url());
+            let layout = fresh.controller.state.layout();
+            assert_eq!((layout.overlay, layout.view_mode), (Some(overlay), mode), "{}", page.url());
+        }
+    }
+}

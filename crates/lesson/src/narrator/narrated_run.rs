@@ -25,7 +25,7 @@
 //! }
 //!
 //! // The move is acknowledged at once. Its effects are forecast in slices.
-//! run.update(&script, &session, &|_| false, Lang::En);
+//! run.update(&script, &session, Lang::En);
 //! assert_eq!(run.telling().sentence.as_ref().unwrap().text(), "You crashed n2.");
 //! while run.is_forecasting() {
 //!     run.forecast_slice();
@@ -50,6 +50,7 @@ use self::press::{Lead, Press};
 pub use self::refusal::Refusal;
 use self::refusal::RefusedMove;
 use super::answer::{Occasion, Presentation};
+use super::judge::{Judge, MetChallenges};
 use super::remark::{Remark, RemarkKind, Voice};
 use super::script::Script;
 use super::story::Story;
@@ -205,18 +206,33 @@ impl NarratedRun {
     }
 
     /// Brings the [telling](Self::telling) to the session's cursor. If that needs another story, it starts the forecast, and
-    /// until that is complete tells only a move that has just been made. `is_met` tells whether the challenge with an id has been
-    /// met before.
-    pub fn update(
+    /// until that is complete tells only a move that has just been made.
+    pub fn update(&mut self, script: &Arc<Script>, session: &Session, lang: Lang) {
+        self.update_with(script, session, None, lang);
+    }
+
+    /// Like [`Self::update`], and also judges the challenges. `is_met` tells whether the one with an id has been met before.
+    pub fn update_and_judge(
         &mut self,
         script: &Arc<Script>,
         session: &Session,
         is_met: &dyn Fn(&str) -> bool,
         lang: Lang,
     ) {
+        let met = script.challenges(session).filter(|it| is_met(&it.id)).map(|it| it.id.clone());
+        self.update_with(script, session, Some(Box::new(MetChallenges(met.collect()))), lang);
+    }
+
+    fn update_with(
+        &mut self,
+        script: &Arc<Script>,
+        session: &Session,
+        judge: Option<Box<dyn Judge>>,
+        lang: Lang,
+    ) {
         self.told_step = Some(session.step());
         let fault = self.press.unfinished_fault(session);
-        self.forecaster.follow(script, (&self.log, &self.linked), session, is_met, fault);
+        self.forecaster.follow(script, (&self.log, &self.linked), session, judge, fault);
         self.tell(script, session, lang);
     }
 
@@ -323,7 +339,7 @@ fn event_before_latest_action(Voice { script, session, lang }: Voice<'_>) -> Opt
     let mut before = session.fork();
     let step = session.run().common_prefix_len(earlier);
     before.go_to(CursorPosition { step, now_us: latest.time.at_us }, u64::MAX);
-    let story = Story::new(script, &MoveLog::default(), &before, &|_| true);
+    let story = Story::new(script, &MoveLog::default(), &before);
     let remarks = story.remarks(script, &before, lang);
     story.latest_remark(&remarks, |kind| matches!(kind, RemarkKind::Event(_))).cloned()
 }

@@ -166,8 +166,7 @@ impl<'a> Planner<'a> {
     pub(super) async fn rest(&mut self) {
         if !self.moves.is_empty() {
             let (log, link) = (MoveLog::default(), ToldMoves::default());
-            let story =
-                Story::forecast(self.script, &log, &link, &self.session, &|_| true, self.slices).await;
+            let story = Story::forecast(self.script, &log, &link, &self.session, None, self.slices).await;
             self.go_to_rest(&story).await;
         }
     }

@@ -80,10 +80,10 @@ pub struct Story {
 }
 
 impl Story {
-    /// Follows the latest move before the session's cursor. `is_met` tells whether the challenge with an id has been met
-    /// before. This simulates up to a few thousand steps on a copy of the session.
-    pub fn new(script: &Script, log: &MoveLog, session: &Session, is_met: &dyn Fn(&str) -> bool) -> Self {
-        run_to_end(Self::forecast(script, log, &ToldMoves::default(), session, is_met, &Slices::unbounded()))
+    /// Follows the latest move before the session's cursor, and judges no challenge. This simulates up to a few thousand steps on a
+    /// copy of the session.
+    pub fn new(script: &Script, log: &MoveLog, session: &Session) -> Self {
+        run_to_end(Self::forecast(script, log, &ToldMoves::default(), session, None, &Slices::unbounded()))
     }
 
     /// Returns a story that has only the words for the latest move, and never rests. It simulates nothing ahead.
@@ -123,24 +123,23 @@ impl Story {
         log: &MoveLog,
         link: &ToldMoves,
         session: &Session,
-        is_met: &dyn Fn(&str) -> bool,
+        judge: Option<&dyn Judge>,
         slices: &Slices,
     ) -> Self {
         let own_moves = log.leading_to(session);
         let known = KnownMoves::new(script, log, link, session);
         let moves = known.all();
 
-        // Simulate the move and judge the challenges. Each forecast moves the cursor of the copy, so those of earlier
-        // moves must come first.
+        // Judge the challenges and simulate the move. Each forecast moves the cursor of the copy, so the story's own
+        // must come last.
         let mut copy = working_copy(session, !moves.is_empty());
-        let mut judge = Judge::new(script, session, is_met);
-        judge.test_earlier_moves(&mut copy, &own_moves, session.step(), slices).await;
+        let successes = match judge {
+            Some(judge) => judge.judge(script, &mut copy, &own_moves, session.step(), slices).await,
+            None => Vec::new(),
+        };
         let earlier_fault =
             acknowledge_earlier_fault(script, &mut copy, &known.told, session.step(), slices).await;
         let forecast = Forecast::new(&mut copy, &moves, session.step(), Horizon::Effects, slices).await;
-        if own_moves.first().is_some_and(|it| it.kind.is_chosen()) {
-            judge.test(&forecast).await;
-        }
 
         // Choose the events to tell, and the words for the move.
         let replay = link.replay(session);
@@ -160,8 +159,7 @@ impl Story {
         });
         let own_move = known.told.first().copied();
         let mut story =
-            Self::conclude(script, &forecast, own_move, replay, acknowledgement, selection, judge.successes)
-                .await;
+            Self::conclude(script, &forecast, own_move, replay, acknowledgement, selection, successes).await;
         let changed_steps = changed_requests.iter().map(|request| request.step).collect();
         let replay = Replay { changed_steps, is_situation_new: story.is_situation_new };
         story.told_moves = ToldMoves::new(&known.told, replay);

@@ -83,7 +83,7 @@ fn contradictions(script: &Script, variants: &[&str], seed: u64) -> Vec<String> 
         };
         let Some(kind) = make_move(script, variants, &mut session, &choose) else { continue };
         log.record(Some(kind), &session);
-        let (story, mut shown) = (Story::new(script, &log, &session, &|_| true), session.fork());
+        let (story, mut shown) = (Story::new(script, &log, &session), session.fork());
         loop {
             let drawn = node_labels(&shown, NodeId::server(1));
             // After a violation, nodes really do contradict the coordinator.
@@ -139,7 +139,7 @@ fn a_lost_request_does_not_make_the_shown_transfer_an_earlier_one() {
     }
     session.apply_actions(&[Action::Restart(NodeId::server(1))]).unwrap();
     log.record(Some(MoveKind::latest_actions(1, None, &session)), &session);
-    let story = Story::new(&script, &log, &session, &|_| true);
+    let story = Story::new(&script, &log, &session);
     session.advance(session.now_us() + 3_000_000, MAX_STEPS);
     let remarks = story.remarks(&script, &session, Lang::En);
     assert!(remarks.iter().any(|it| it.text().starts_with("Asked about a transfer")), "{remarks:?}");

@@ -85,7 +85,7 @@ impl LiveFigure {
         let session = handle.read();
         second.narrated.hold_event(self.progress.keeps_event);
         if !is_frame || !second.narrated.is_up_to_date(&session) {
-            second.narrated.update(&self.figure.script, &session, &|_| true, state.environment.lang);
+            second.narrated.update(&self.figure.script, &session, state.environment.lang);
         }
         // Playback follows the main run, so the stop must be a position in that.
         second.stop = second.narrated.next_stop(&session).map(|CursorPosition { now_us, .. }| {

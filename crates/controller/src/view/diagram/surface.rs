@@ -71,6 +71,8 @@ pub struct Surface {
     gesture: Gesture,
     /// The pointer, from its first movement over the diagram until it is released or leaves.
     pointer: Option<Pointer>,
+    /// The pointer's position when the frame was rendered.
+    rendered_at: Option<Point>,
     /// The subject that the pointer was on when it last moved without being pressed.
     hovered: HitTarget,
 }
@@ -118,7 +120,14 @@ impl Surface {
             _ => None,
         };
         options.accepts_gestures = self.accepts_drags;
+        self.rendered_at = self.pointer.map(|pointer| pointer.at);
         (self.scene, self.hotspots) = render_with_hotspots(std::mem::take(&mut self.scene), frame, &options);
+    }
+
+    /// Returns whether the pointer has moved since the frame was rendered. The effect of a hotspot or a drop can depend on its
+    /// position, so the frame must then be rendered again before a [release](Self::on_release).
+    pub fn lags_behind_pointer(&self) -> bool {
+        self.rendered_at != self.pointer.map(|pointer| pointer.at)
     }
 
     /// Adds the drag in progress to the frame, or else marks what is hovered or has the focus.

@@ -103,7 +103,7 @@ impl Visitor {
 
     /// Brings the narrator to the cursor, and notes the challenges that have been met by then.
     fn look(&mut self) {
-        self.narrated.update(
+        self.narrated.update_and_judge(
             &self.script,
             &self.session,
             &|id| self.met.iter().any(|met| met == id),

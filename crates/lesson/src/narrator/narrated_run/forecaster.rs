@@ -5,6 +5,7 @@ use std::sync::Arc;
 use faultscope_framework::run::move_log::MoveLog;
 use faultscope_framework::run::session::Session;
 
+use crate::narrator::judge::Judge;
 use crate::narrator::planner::PlannedMove;
 use crate::narrator::script::Script;
 use crate::narrator::slices::{Job, Slices};
@@ -58,7 +59,7 @@ impl Forecaster {
         script: &Arc<Script>,
         (log, link): (&MoveLog, &ToldMoves),
         session: &Session,
-        is_met: &dyn Fn(&str) -> bool,
+        judge: Option<Box<dyn Judge>>,
         fault: Option<&PlannedMove>,
     ) {
         let key = StoryKey::new(log, link, session);
@@ -67,14 +68,11 @@ impl Forecaster {
         }
         let is_move_new = std::mem::take(&mut self.is_move_new);
         let acknowledged = is_move_new.then(|| Story::acknowledge(script, log, link, session));
-        let met: Vec<String> =
-            script.challenges(session).map(|it| it.id.clone()).filter(|id| is_met(id)).collect();
         let (script, log, link, session) = (script.clone(), log.clone(), link.clone(), session.fork());
         let fault = fault.cloned();
         let job = Job::new(async move {
             let slices = Slices::of(&session);
-            let is_met = |id: &str| met.iter().any(|met| met == id);
-            let story = Story::forecast(&script, &log, &link, &session, &is_met, &slices).await;
+            let story = Story::forecast(&script, &log, &link, &session, judge.as_deref(), &slices).await;
             let requests = match &fault {
                 Some(fault) => script.plan_later_requests(&session, fault, &story, &slices).await,
                 None => Vec::new(),
