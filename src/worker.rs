@@ -109,6 +109,11 @@ pub(crate) async fn send_request(request: &Request) -> Result<Value, String> {
     parse_response(post(client().as_deref(), request)).await
 }
 
+/// Sends a request, and returns the text of its response.
+pub(crate) async fn send(request: &Request) -> Response {
+    receive(post(client().as_deref(), request)).await
+}
+
 /// Sends a [`Request`] that is written as JSON.
 pub(crate) async fn send_text(request: &str) -> Response {
     receive(dispatch(client().as_deref(), request)).await
@@ -164,8 +169,12 @@ fn post(client: Option<&WorkerClient>, request: &impl Serialize) -> Promise {
 
 /// Waits for the promise that [`dispatch`] returned. A failure of the worker itself also becomes `Err`.
 async fn receive(response: Promise) -> Response {
-    let json = JsFuture::from(response).await.map_err(|failure| format!("{failure:?}"))?;
-    serde_json::from_str(&json.as_string().unwrap_or_default()).map_err(|error| error.to_string())?
+    let describe = |failure: JsValue| format!("{failure:?}");
+    let json = JsFuture::from(response).await.map_err(describe)?;
+    // Unlike `serde_json`, the browser's parser adds nothing to the first download.
+    let response = JSON::parse(&json.as_string().unwrap_or_default()).map_err(describe)?;
+    let field = |name: &str| Reflect::get(&response, &name.into()).ok()?.as_string();
+    field("Ok").ok_or_else(|| field("Err").unwrap_or_default())
 }
 
 async fn parse_response(response: Promise) -> Result<Value, String> {

@@ -172,7 +172,7 @@ fn use_worker(props: &PuzzleProps) {
                         names,
                         lang,
                     };
-                    if let Err(reason) = worker::send_request(&request).await
+                    if let Err(reason) = worker::send(&request).await
                         && is_current.get()
                     {
                         on_invalid.emit(reason);
