@@ -8,7 +8,7 @@ use crate::prelude::*;
 checks![
     Once(typing_writes_the_address_once_and_a_fresh_page_shows_the_case),
     Once(pending_fault_outlasts_a_visit_to_the_lessons),
-    Once(address_names_a_lesson_while_that_loads),
+    Once(address_names_a_puzzle_while_that_loads),
     Once(recap_leads_to_a_skipped_exercise),
     Once(choices_within_a_tab_reach_a_fresh_page),
     Once(moves_in_the_home_figure_reach_a_fresh_page),
@@ -62,13 +62,14 @@ fn pending_fault_outlasts_a_visit_to_the_lessons() {
     page.finish();
 }
 
-fn address_names_a_lesson_while_that_loads() {
-    let link = "#raft/two-leaders";
+fn address_names_a_puzzle_while_that_loads() {
     let record = "window.written = [];
         history.replaceState = (...args) => (written.push(args[2]), History.prototype.replaceState.apply(history, args));";
-    let mut page = Page::open_with_script(link, View::DESKTOP, record);
-    page.wait_for("written.length > 0");
-    assert_eq!(page.eval(&format!("written.filter(it => !it.startsWith('{link}'))")), json!([]));
+    let mut page = Page::open_with_script("#raft/two-leaders", View::DESKTOP, record);
+    page.fast_forward_until("document.querySelector('#puzzle-title')");
+    page.advance(1_000);
+    assert_eq!(page.eval("written.filter(it => !it.includes('two-leaders'))"), json!([]));
+    assert_eq!(page.eval("location.hash.includes('two-leaders')"), true);
     page.finish();
 }
 
